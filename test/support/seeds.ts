@@ -23,13 +23,13 @@ const normalSeeds = 100;
 
 /**
  * The seeds of one test. `count`: their number in a normal run. `npm run simulate -- --seeds N` runs N seeds of a test
- * with 100, and of other tests in proportion. SEED=n runs only this seed.
+ * with 100, and of other tests in proportion. SEED=7 runs only this seed, SEED=1-500 all from the first to the second.
  */
 export function seeds(count: number): readonly number[] {
   const { SEED: only, SEEDS: wanted } = process.env;
-  if (only !== undefined) return [Number(only)];
-  const length = wanted === undefined ? count : Math.ceil((count * Number(wanted)) / normalSeeds);
-  return Array.from({ length }, (_, index) => index + 1);
+  const most = wanted === undefined ? count : Math.ceil((count * Number(wanted)) / normalSeeds);
+  const [first = 1, last = first] = only === undefined ? [1, most] : only.split('-').map(Number);
+  return Array.from({ length: last - first + 1 }, (_, index) => first + index);
 }
 
 /** Runs one seed of a test. An error names the seed and the command that repeats it. */
