@@ -50,6 +50,7 @@ export class Mirror {
   #known: DecisionSet | undefined;
   #reach: Reach;
   #refreshing: Promise<void> = Promise.resolve();
+  #changing: Promise<void> = Promise.resolve();
 
   constructor(parts: MirrorParts) {
     this.#parts = parts;
@@ -90,9 +91,19 @@ export class Mirror {
   /** Takes the copy of another node if it is newer. Used while the store itself is silent. */
   async offer(received: Snapshot): Promise<void> {
     const copy = this.#keepUnchanged(received);
-    if (!holdsDecisions(copy) || !isLater(copy, this.#snapshot)) return;
-    await this.#save(copy);
-    this.#take(copy);
+    if (!holdsDecisions(copy)) return;
+    await this.#inTurn(async () => {
+      if (!isLater(copy, this.#snapshot)) return;
+      await this.#save(copy);
+      this.#take(copy);
+    });
+  }
+
+  /** One change at a time. Otherwise older decisions could replace later ones while these are being saved. */
+  #inTurn(change: () => Promise<void>): Promise<void> {
+    const changed = this.#changing.then(change);
+    this.#changing = changed.catch(() => undefined);
+    return changed;
   }
 
   /** Reads the store now. Never rejects; `reach` tells the result. Overlapping calls run one after another. */
@@ -124,13 +135,19 @@ export class Mirror {
 
   async #refreshOnce(): Promise<void> {
     try {
+      const before = this.#snapshot;
       const found = await this.#read();
-      const isNew = found !== undefined && !isSame(found, this.#snapshot);
-      if (isNew) await this.#save(found);
-      // Both steps happen without a pause between them. Code that sees that the store answers must not use outdated
-      // decisions: a former primary that has just come back would open its database.
-      this.#setReach(true, '');
-      if (isNew) this.#take(found);
+      await this.#inTurn(async () => {
+        // The copy of another node may have overtaken a slow answer of the store.
+        const isOvertaken =
+          found !== undefined && this.#snapshot !== before && !isLater(found, this.#snapshot);
+        const isNew = found !== undefined && !isOvertaken && !isSame(found, this.#snapshot);
+        if (isNew) await this.#save(found);
+        // Both steps happen without a pause between them. Code that sees that the store answers must not use outdated
+        // decisions: a former primary that has just come back would open its database.
+        this.#setReach(true, '');
+        if (isNew) this.#take(found);
+      });
     } catch (error) {
       const { code, why, message } = asMusterError(error);
       this.#setReach(false, code === 'store-unreachable' ? why : `${message}: ${why}`);

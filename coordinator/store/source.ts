@@ -91,6 +91,9 @@ export interface DecisionParts {
 /** A start with a long log on a slow disk takes less than a minute. */
 const brokenAfterMs = 10 * 60_000;
 
+/** A paused leader of etcd learns within a heartbeat (0.2 s) that it was replaced. */
+const staleReadMs = 1_000;
+
 const nothing: Snapshot = { revision: 0, entries: {} };
 
 /** Opens the copy on disk and the connections to the store: etcd on this machine, or the voters. */
@@ -127,7 +130,7 @@ export async function openDecisions(parts: DecisionParts): Promise<DecisionSourc
   };
   let ownFault: OwnStoreFault | undefined;
   let silentSinceMs: number | undefined;
-  // etcd never answers with older decisions than before. If it does, its disk comes from a backup. Alone it would still
+  // If etcd keeps answering with older decisions than before, its disk comes from a backup. Alone it would still
   // accept changes, and the cluster would have two stores. The others have to confirm it: after a restore of all
   // machines, only the copy of this node is later.
   const laterThanOwn = async (found: Snapshot, prefix: string): Promise<Snapshot | undefined> => {
@@ -135,9 +138,17 @@ export async function openDecisions(parts: DecisionParts): Promise<DecisionSourc
     const theirs = await follower.read().catch(() => undefined);
     return theirs !== undefined && isLater(theirs, await own.decisions.read(prefix)) ? theirs : undefined;
   };
+  // Debian's etcd can answer with old decisions just after its machine was paused (etcd issue 20418).
+  const readTwiceIfOld = async (prefix: string): Promise<Snapshot> => {
+    const found = await own.decisions.read(prefix);
+    const isOld = otherVoters().length > 0 && holdsDecisions(found) && isOutdated(found);
+    if (!isOld || ownFault !== undefined) return found;
+    await clock.sleep(staleReadMs);
+    return own.decisions.read(prefix);
+  };
   // A single voter cannot ask another one. The decisions that it lost come from the copies of the other nodes.
   const readOwn = async (prefix: string): Promise<Snapshot> => {
-    const [found, known] = [await own.decisions.read(prefix), mirror.snapshot()];
+    const [found, known] = [await readTwiceIfOld(prefix), mirror.snapshot()];
     const hasLost = known !== undefined && otherVoters().length === 0 && isOutdated(found);
     if (!hasLost || !holdsDecisions(found)) return found;
     if (await replaceDecisions(own.decisions, found, forNewStore(known, self))) {

@@ -25,10 +25,11 @@ async function surviveFaults(seed: number): Promise<void> {
     faults.push(`${cluster.clock.monotonicMs()} ms: ${name} (${one.record.name}, ${other.record.name})`);
     await agentFaults[name]?.(cluster, one, other, random);
     await cluster.advance(random.next() * mostPauseSeconds);
-    expect(cluster.rules.broken, faults.join('\n')).toEqual([]);
+    expect(cluster.rules.broken, [...faults, ...cluster.rules.broken].join('\n')).toEqual([]);
   }
   await endFaults(cluster);
-  expect(await cluster.settle(settledSeconds), faults.join('\n')).toEqual([]);
+  const wrong = await cluster.settle(settledSeconds);
+  expect(wrong, [...faults, ...wrong].join('\n')).toEqual([]);
   cluster.stop();
 }
 

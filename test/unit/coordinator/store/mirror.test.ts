@@ -65,6 +65,19 @@ describe('the mirror', () => {
     expect(mirror.reach()).toMatchObject({ answered: false, why: 'it is switched off' });
   });
 
+  test('keeps the copy of another node that has overtaken a slow answer of the store', async () => {
+    await importSeed(store, seed);
+    const old = await store.read(decisionsPrefix);
+    const answer = Promise.withResolvers<Snapshot>();
+    const mirror = mirrorOf(Object.assign(Object.create(store) as Decisions, { read: () => answer.promise }));
+    const refreshed = mirror.refresh();
+    await setSettings({ a: 2 });
+    await mirror.offer(await store.read(decisionsPrefix));
+    answer.resolve(old);
+    await refreshed;
+    expect(mirror.known()?.settings).toEqual({ a: 2 });
+  });
+
   test('reports that the store answers only together with the new decisions', async () => {
     await saveSnapshot(files, path, seed);
     await importSeed(store, seed);

@@ -21,6 +21,10 @@ beforeEach(async () => {
 
 const open: SourceStage['open'] = (self, known) => stage.open(self, known);
 
+/** An old answer of the own store is checked again after a second. */
+const withSecondRead = (work?: Promise<void>): Promise<unknown> =>
+  Promise.all([work, machine.clock.advance(1_000)]);
+
 describe('one of several voters', () => {
   const voters = { members: [first.id, second.id, third.id] };
   const several = (revision: number, settings: unknown = {}, more: Partial<VotersDecision> = {}): Snapshot =>
@@ -70,7 +74,7 @@ describe('one of several voters', () => {
     peers.gives('b2', several(position.revision, {}, recovered));
     source.heardOf(second.id, position);
     await expect.poll(() => source.known()?.revision).toBe(position.revision);
-    await source.refresh();
+    await withSecondRead(source.refresh());
     // Its own store gets no more commands.
     expect([source.ownFault(), source.store(), source.answers()]).toEqual(['outdated', undefined, true]);
     // The fault lasts while etcd is stopped, until the leader has removed this voter.
@@ -152,6 +156,7 @@ describe('one of several voters', () => {
       peers.gives('b1', theirs);
       source.heardOf(first.id, positionOf(decode(theirs)));
       expect(source.answers()).toBe(false);
+      await withSecondRead();
       await expect.poll(() => source.ownFault()).toBe('outdated');
       expect([source.known()?.rotations.length, source.answers()]).toEqual([1, true]);
     });
@@ -179,8 +184,19 @@ describe('one of several voters', () => {
     await store.transact({ conditions: [], put: encode({ cluster, voters, nodes: [first, second, third] }) });
     peers.gives('b1', several(9), false);
     peers.gives('b3', several(9), false);
-    await source.refresh();
+    await withSecondRead(source.refresh());
     expect([source.ownFault(), source.store(), source.known()?.revision]).toEqual([undefined, store, 2]);
+  });
+
+  it('keeps its decisions if its etcd answers with old ones for a moment', async () => {
+    const source = await open(second.id, several(3));
+    const put = encode({ cluster, voters, nodes: [first, second, third] });
+    await store.transact({ conditions: [], put });
+    const refreshed = source.refresh();
+    await settle();
+    while ((await store.read('/')).revision < 4) await store.transact({ conditions: [], put });
+    await withSecondRead(refreshed);
+    expect([source.ownFault(), source.known()?.revision]).toEqual([undefined, 4]);
   });
 
   it('is not read if it was restored from a backup, and another one has later decisions', async () => {
