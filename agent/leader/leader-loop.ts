@@ -86,7 +86,7 @@ export async function startLeader(parts: LeaderLoopParts): Promise<void> {
       const better = betterLeaders(view, Object.keys(known?.formerOperators ?? {}));
       if (better.length > 0 && deferral.defers(known?.leader !== undefined)) {
         await candidate.resign();
-        await storeLead.passOn(members, better);
+        await storeLead.passOn(members, better, view.database?.term);
         reconnection.noteAnswer();
         return false;
       }

@@ -4,9 +4,10 @@ import type { Clock } from '../../roles/model/ports.ts';
 
 /**
  * While a member takes over, etcd accepts no writes. One that does not answer costs 2 s. A slow one soon loses the lead again.
- * So there is one attempt in this time.
+ * So the pause after an attempt doubles each time, until the database primary moves.
  */
-const pauseMs = 600_000;
+const firstPauseMs = 10_000;
+const longestPauseMs = 600_000;
 
 /**
  * Keeps the lead of etcd away from machines that should not have it. After the loss of its leader, etcd accepts no write for
@@ -16,21 +17,26 @@ export class StoreLead {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   #attempts = 0;
   #notBeforeMs = 0;
+  #term = 0;
 
   constructor(clock: Pick<Clock, 'monotonicMs'>) {
     this.#clock = clock;
   }
 
-  /** Lets another member lead etcd, if the one on this machine does and one of these nodes suits better. */
-  async passOn(members: StoreMembers, better: readonly NodeId[]): Promise<void> {
+  /**
+   * Lets another member lead etcd, if the one on this machine does and one of these nodes suits better. `term`: how often the
+   * database primary has moved.
+   */
+  async passOn(members: StoreMembers, better: readonly NodeId[], term = 0): Promise<void> {
+    if (term !== this.#term) [this.#term, this.#attempts, this.#notBeforeMs] = [term, 0, 0];
     const nowMs = this.#clock.monotonicMs();
     if (better.length === 0 || nowMs < this.#notBeforeMs || !(await members.leads())) return;
     const voting = (await members.list()).filter(({ learner, started }) => started && !learner);
     const able = better.flatMap((node) => voting.filter((member) => member.node === node));
     const next = able[this.#attempts % Math.max(1, able.length)];
     if (next === undefined) return;
+    this.#notBeforeMs = nowMs + Math.min(firstPauseMs * 2 ** this.#attempts, longestPauseMs);
     this.#attempts += 1;
-    this.#notBeforeMs = nowMs + pauseMs;
     await members.passLead(next.id);
   }
 }

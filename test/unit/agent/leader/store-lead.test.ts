@@ -35,7 +35,18 @@ it('after a failure, another member is tried, but not at once', async () => {
   members.leader = undefined;
   await lead.passOn(members, [learner, second, third]);
   expect(members.leader).toBeUndefined();
-  await clock.advance(600_000);
+  await clock.advance(10_000);
   await lead.passOn(members, [learner, second, third]);
   expect(members.leader).toBe(third);
+});
+
+it('the pause doubles, and ends when the database primary has moved', async () => {
+  const leaderAfter = async (ms: number, term: number): Promise<string | undefined> => {
+    members.leader = undefined;
+    await clock.advance(ms);
+    await lead.passOn(members, [second], term);
+    return members.leader;
+  };
+  expect([await leaderAfter(0, 1), await leaderAfter(10_000, 1)]).toEqual([second, second]);
+  expect([await leaderAfter(10_000, 1), await leaderAfter(0, 2)]).toEqual([undefined, second]);
 });
