@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { databaseFaults } from '../campaign/database-faults.ts';
+import { machineFaults } from '../campaign/database-faults.ts';
 import { type Account, summaryOf } from '../lab/harness/db-cluster.ts';
 import { missingOn } from '../lab/harness/db-servers.ts';
 import type { LabMachine } from '../lab/harness/index.ts';
@@ -42,7 +42,7 @@ export interface Interruption {
 }
 
 /** The faults of the server that gets the writes: its process is killed, and its machine is killed or cut off. */
-export const faults = databaseFaults.filter(({ id }) =>
+export const faults = machineFaults.filter(({ id }) =>
   ['server-killed', 'power-loss', 'cut-off'].includes(id),
 );
 

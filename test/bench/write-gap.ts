@@ -1,4 +1,4 @@
-import type { DatabaseFault } from '../campaign/database-faults.ts';
+import type { MachineFault } from '../campaign/database-faults.ts';
 import { statusOf } from '../lab/harness/cluster.ts';
 import { DbCluster, settleMs } from '../lab/harness/db-cluster.ts';
 import { writesPort } from '../lab/harness/endpoints.ts';
@@ -17,7 +17,7 @@ import {
 import { type Move, switchByHand } from './switchover-by-hand.ts';
 
 interface Case {
-  readonly fault: DatabaseFault;
+  readonly fault: MachineFault;
   /** Whether the leader runs on the machine of the primary. */
   readonly leader: boolean;
   readonly seen: Interruption[];
@@ -42,7 +42,7 @@ export async function benchWriteGap(runs = 30): Promise<void> {
   };
   // Only a fault of the whole machine also affects its agent.
   const cases = faults.flatMap((fault): Case[] =>
-    [false, ...(fault.moves ? [true] : [])].map((leader) => ({ fault, leader, seen: [] })),
+    [false, ...(fault.expected === 'replaced' ? [true] : [])].map((leader) => ({ fault, leader, seen: [] })),
   );
   for (let run = 0; run < runs; run += 1) {
     for (const { fault, leader, seen } of cases) {

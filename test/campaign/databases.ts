@@ -1,80 +1,127 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import type { Random } from '../../roles/model/ports.ts';
 import { figure, row, say, tableHead } from '../bench/figures.ts';
 import { messageOf } from '../lab/core/problem.ts';
-import { DbCluster, moveMs, summaryOf } from '../lab/harness/db-cluster.ts';
-import { watchWriters } from '../lab/harness/db-servers.ts';
-import { eventually, type LabMachine } from '../lab/harness/index.ts';
+import { statusOf } from '../lab/harness/cluster.ts';
+import { twoPrimaries } from '../lab/harness/commit-probe.ts';
+import { DbCluster, moveMs, serversSeenBy, settleMs, summaryOf } from '../lab/harness/db-cluster.ts';
+import { databaseDecisionOn } from '../lab/harness/db-servers.ts';
+import { eventually } from '../lab/harness/index.ts';
 import { lastEvents } from '../lab/harness/last-events.ts';
-import { primaryOn } from '../lab/harness/primary.ts';
-import { type DatabaseFault, databaseFaults, type Victim, victims } from './database-faults.ts';
-import { type Planned, schedule } from './schedule.ts';
+import { useOwnDisk } from '../lab/harness/own-disk.ts';
+import { votersOn, waitForVoters } from '../lab/harness/voters.ts';
+import type { DatabaseFault, Scene } from './database-faults.ts';
+import { schedule } from './schedule.ts';
 
+/** What an application noticed of one fault. */
 interface Outcome {
   readonly fault: string;
   /** The longest time between two acknowledged writes. */
   readonly pauseMs: number;
+  readonly acknowledged: number;
+}
+
+/** A failover takes seconds, so these faults are half as long as those of whole machines. */
+const msPerPlannedSecond = 500;
+
+/** Opens a cluster in which every machine has a database on a disk that a fault can fill. */
+export async function openDatabases(machines: number): Promise<DbCluster> {
+  const stage = await DbCluster.open({ machines, prepare: useOwnDisk });
+  await waitForVoters(stage.all, settleMs);
+  return stage;
 }
 
 /**
- * Breaks one database server after another while an application writes 200 rows a second. After each fault, every
- * acknowledged row must be on all servers, and two servers must never have accepted writes at the same time. Returns the
- * violations, after which the machines stay for an inspection.
+ * Breaks the databases again and again. Returns the violations, after which the machines stay for an inspection.
  */
 export async function runOnDatabases(options: {
   readonly minutes: number;
   readonly seed: number;
+  readonly machines: number;
+  readonly faults: readonly [DatabaseFault, ...DatabaseFault[]];
 }): Promise<readonly string[]> {
-  const stage = await DbCluster.open();
+  const stage = await openDatabases(options.machines);
   const outcomes: Outcome[] = [];
   const endMs = performance.now() + options.minutes * 60_000;
-  for (const planned of schedule(options.seed, databaseFaults, victims)) {
+  for (const { fault, seconds, random } of schedule(options.seed, options.faults, [stage])) {
     if (performance.now() >= endMs) break;
-    const event = `seed ${options.seed}, event ${outcomes.length + 1}: ${planned.fault.id} of ${planned.machine}`;
+    const event = `seed ${options.seed}, event ${outcomes.length + 1}: ${fault.id}`;
     say(`${new Date().toISOString()} ${event}`);
     try {
-      outcomes.push(await play(stage, planned));
+      outcomes.push(await playFault(stage, fault, seconds * msPerPlannedSecond, random));
     } catch (error) {
       say(await lastEvents());
+      await stage.endLoads();
       return [`${event}: ${messageOf(error)}`];
     }
   }
   await stage.lab.close();
-  sayPauses(outcomes);
+  sayOutcomes(outcomes);
   return [];
 }
 
-async function play(
+/**
+ * Plays one fault while an application writes 200 rows a second, and a probe tries to commit on every server. Throws if the
+ * outcome is not the expected one, if the cluster does not heal, if an acknowledged row is missing, or if two servers
+ * confirmed writes.
+ */
+export async function playFault(
   stage: DbCluster,
-  { fault, machine: victim, seconds }: Planned<DatabaseFault, Victim>,
+  fault: DatabaseFault,
+  leastMs: number,
+  random: Random,
 ): Promise<Outcome> {
-  // b1 runs the application, so it is never the victim.
-  const primary = await stage.movePrimaryOffB1();
-  const machine = victim === 'the primary' ? primary : stage.otherThan(primary);
-  const others = stage.all.filter((one) => one !== machine);
-  const writing = await stage.startWrites(primary);
-  const writers = watchWriters(stage.all);
-  await fault.begin(machine, others);
-  const begunMs = performance.now();
-  if (fault.moves && machine === primary) await untilReplaced(stage.b1, primary);
-  await pause(Math.max(0, begunMs + seconds * 1_000 - performance.now()));
-  await fault.end?.(machine, others);
+  const scene = await sceneOf(stage, random);
+  const before = (await databaseDecisionOn(stage.b1))?.primary;
+  const isReplaced = async (): Promise<boolean> => (await databaseDecisionOn(stage.b1))?.primary !== before;
+  const probe = stage.startProbe();
+  const writing = await stage.startWrites(scene.primary);
+  await fault.begin(scene);
+  if (fault.endsApplication === true) writing.abandon();
+  const lasts = pause(leastMs);
+  if (fault.expected === 'replaced')
+    await eventually(`another node replaces ${scene.primary.name}`, isReplaced, { deadlineMs: moveMs });
+  if (fault.expected === 'refused') await untilRefused(stage);
+  await lasts;
+  if (fault.expected === 'refused' && (await isReplaced())) throw new Error('another node has taken over');
+  await fault.end?.(scene);
   const next = await stage.waitUntilReady();
-  const report = await writing.stop();
-  await stage.expectNothingLost(report);
-  const both = await writers.stop();
-  if (both.length > 0) throw new Error(`two servers accepted writes: ${both.join(', ')}`);
-  const moved = next === primary ? 'stays' : `is ${next.name} now`;
-  say(`  the primary ${primary.name} ${moved}; ${summaryOf(report)}`);
-  return { fault: `${fault.id} of ${victim}`, pauseMs: report.pauseMs };
+  const [report, commits] = await Promise.all([writing.stop(), probe.stop()]);
+  await stage.expectNothingLost(fault.endsApplication === true ? { ...report, open: 0 } : report, commits);
+  const [sign] = twoPrimaries(commits);
+  if (sign !== undefined) throw new Error(`there were two primaries: ${sign}`);
+  const moved = next === scene.primary ? 'stays' : `is replaced by ${next.name}`;
+  if (fault.expected === 'kept' && next !== scene.primary) throw new Error(`the primary ${moved}`);
+  say(`  the primary ${scene.primary.name} ${moved}; ${summaryOf(report)}`);
+  return {
+    fault: fault.id,
+    pauseMs: report.pauseMs,
+    acknowledged: report.acknowledged.length + commits.length,
+  };
 }
 
-function untilReplaced(b1: LabMachine, primary: LabMachine): Promise<true> {
-  const isReplaced = async (): Promise<true | undefined> =>
-    (await primaryOn(b1)) === primary.name ? undefined : true;
-  return eventually(`another node replaces ${primary.name}`, isReplaced, { deadlineMs: moveMs });
+/** b1 runs the application, so the primary is on another machine. */
+async function sceneOf(stage: DbCluster, random: Random): Promise<Scene> {
+  const primary = await stage.movePrimaryOffB1();
+  const { servers } = await serversSeenBy(stage.b1);
+  const ackers = servers.filter(({ acker }) => acker).map(({ name }) => stage.lab.machine(name));
+  const voters = (await votersOn(stage.b1)).map((name) => stage.lab.machine(name));
+  const acker = ackers.find((machine) => machine !== stage.b1);
+  if (acker === undefined) throw new Error('only b1 acknowledges writes');
+  return { all: stage.all, primary, acker, ackers, voters, random };
 }
 
-function sayPauses(outcomes: readonly Outcome[]): void {
+function untilRefused({ b1 }: DbCluster): Promise<true> {
+  const saysWhy = async (): Promise<boolean> =>
+    (await statusOf(b1)).risks.some(
+      ({ code, sentence }) => code === 'primary-lost' && /because/.test(sentence),
+    );
+  return eventually('muster status says why no replica takes over', saysWhy, { deadlineMs: moveMs });
+}
+
+function sayOutcomes(outcomes: readonly Outcome[]): void {
+  const rows = outcomes.reduce((sum, { acknowledged }) => sum + acknowledged, 0);
+  say(`${outcomes.length} faults; none of ${rows} acknowledged rows was lost\n`);
   say(tableHead);
   for (const fault of [...new Set(outcomes.map((outcome) => outcome.fault))].sort()) {
     const pauses = outcomes.filter((outcome) => outcome.fault === fault).map(({ pauseMs }) => pauseMs);

@@ -1,12 +1,13 @@
 import { parseArgs } from 'node:util';
 import { say } from '../bench/figures.ts';
+import { databaseFaults } from './database-faults.ts';
 import { runOnDatabases } from './databases.ts';
-import { type CampaignOptions, faults, runOnMachines } from './machines.ts';
+import { faults, runOnMachines } from './machines.ts';
 
 /**
  * `npm run campaign -- machines [--minutes N] [--seed N] [--machines N] [--fault ID …]` breaks machines of a cluster in
  * a random order. Ends with 1 if a fault was neither named nor repaired in time, or if data were lost.
- * `npm run campaign -- db [--minutes N] [--seed N]` does the same with the databases of three machines.
+ * `npm run campaign -- db` does the same with the databases, and has the same options.
  */
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -20,23 +21,21 @@ const { values, positionals } = parseArgs({
 const [subject = '', ...more] = positionals;
 if (!(subject === 'machines' || subject === 'db') || more.length > 0)
   refuse('name one campaign: machines or db');
-const common = { minutes: count('minutes', 1), seed: count('seed', 0) };
+const common = { minutes: count('minutes', 1), seed: count('seed', 0), machines: count('machines', 3) };
 const violations = await (subject === 'db'
-  ? runOnDatabases(common)
-  : runOnMachines({ ...common, machines: count('machines', 3), faults: chosenFaults() }));
+  ? runOnDatabases({ ...common, faults: chosen(databaseFaults) })
+  : runOnMachines({ ...common, faults: chosen(faults) }));
 for (const violation of violations) say(`violation: ${violation}`);
 if (violations.length > 0) {
   say('The machines are still there. To remove them: npm run lab -- down');
   process.exitCode = 1;
 }
 
-function chosenFaults(): CampaignOptions['faults'] {
-  const known = faults.map(({ id }) => id);
+function chosen<Fault extends { readonly id: string }>(all: readonly Fault[]): readonly [Fault, ...Fault[]] {
+  const known = all.map(({ id }) => id);
   const unknown = values.fault.filter((id) => !known.includes(id));
   if (unknown.length > 0) refuse(`unknown fault: ${unknown.join(', ')}. The faults are ${known.join(', ')}.`);
-  const [first, ...others] = faults.filter(
-    ({ id }) => values.fault.length === 0 || values.fault.includes(id),
-  );
+  const [first, ...others] = all.filter(({ id }) => values.fault.length === 0 || values.fault.includes(id));
   return first === undefined ? refuse('there is no fault') : [first, ...others];
 }
 

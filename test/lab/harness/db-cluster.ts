@@ -2,6 +2,7 @@ import { expect } from 'vitest';
 
 import type { ServersReport } from '../../../coordinator/protocol/databases.ts';
 import { install, statusOf, waitUntilHealthy } from './cluster.ts';
+import { type Commit, type CommitProbe, startCommitProbe } from './commit-probe.ts';
 import { missingOn, queryServer, rowsOf, stateOf } from './db-servers.ts';
 import { joinEmulated } from './emulated.ts';
 import { readsPort, writesPort } from './endpoints.ts';
@@ -49,14 +50,21 @@ export function summaryOf({ acknowledged, failedFirst, kinds, pauseMs, slowestMs
   return `${acknowledged.length} done, ${failedFirst} failed at first (${failures.join(', ')}), pause ${pauseMs} ms, slowest ${slowestMs} ms`;
 }
 
-/** Three machines with databases. b1 stores the decisions and runs the application. */
+interface DbClusterOptions {
+  readonly machines?: number;
+  readonly shape?: NonNullable<NonNullable<Parameters<typeof openLab>[0]>['shape']>;
+  /** Runs on each machine before the installation. */
+  readonly prepare?: (machine: LabMachine) => Promise<void>;
+}
+
+/** Machines with databases. b1 runs the application. */
 export class DbCluster {
   readonly lab: Lab;
   readonly all: readonly LabMachine[];
   readonly b1: LabMachine;
   readonly account: Account;
   readonly #settleMs: number;
-  readonly #loads: SqlLoad[] = [];
+  readonly #loads: { stop(): Promise<unknown> }[] = [];
   #run = 0;
 
   private constructor(lab: Lab, account: Account, deadlineMs: number) {
@@ -64,18 +72,14 @@ export class DbCluster {
     [this.lab, this.all, this.b1, this.account] = [lab, lab.machines, lab.machine('b1'), account];
   }
 
-  /** `prepare` runs on each machine before the installation. */
-  static async open(
-    shape: NonNullable<Parameters<typeof openLab>[0]>['shape'] = {},
-    prepare: (machine: LabMachine) => Promise<void> = async () => undefined,
-  ): Promise<DbCluster> {
-    const lab = await openLab({ machines: 3, shape });
-    await Promise.all(lab.machines.map(prepare));
+  static async open({ machines = 3, shape = {}, prepare }: DbClusterOptions = {}): Promise<DbCluster> {
+    const lab = await openLab({ machines, shape });
+    if (prepare !== undefined) await Promise.all(lab.machines.map(prepare));
     const [b1, ...others] = lab.machines;
     if (b1 === undefined) throw new Error('a lab has machines');
     await install(b1);
     const one = ['cache', 'storage'].map((role) => `${role}.nodes=1`);
-    await muster(b1, 'settings', 'set', '--yes', ...one, 'db.nodes=3', 'storage.driver=local');
+    await muster(b1, 'settings', 'set', '--yes', ...one, `db.nodes=${machines}`, 'storage.driver=local');
     const token = await tokenOn(b1);
     const isEmulated = ({ name }: LabMachine): boolean => shape[name]?.init === 'kernel';
     for (const machine of others) {
@@ -88,11 +92,11 @@ export class DbCluster {
   }
 
   /**
-   * Waits until one server accepts writes, and two replicas acknowledge them and are read from. Returns the primary.
+   * Waits until one server accepts writes, two replicas acknowledge them, and all are read from. Returns the primary.
    */
   async waitUntilReady(): Promise<LabMachine> {
     return eventually(
-      'there are one primary and two replicas, which acknowledge and are read from',
+      'there is one primary, two replicas acknowledge, and all replicas are read from',
       async () => {
         const { decision, servers } = await serversSeenBy(this.b1);
         const [primary, ...more] = servers.filter(({ server }) => server.serves === 'primary');
@@ -100,7 +104,7 @@ export class DbCluster {
         if (
           primary === undefined ||
           more.length > 0 ||
-          replicas.length !== 2 ||
+          replicas.length !== this.all.length - 1 ||
           decision?.ackers?.length !== 2
         )
           throw new Error(JSON.stringify({ decision, servers }));
@@ -129,7 +133,7 @@ export class DbCluster {
     return found;
   }
 
-  /** Moves the primary away from b1, which stores the decisions. Returns the primary. */
+  /** Moves the primary away from b1, which runs the application. Returns the primary. */
   async movePrimaryOffB1(): Promise<LabMachine> {
     return this.movePrimary((machine) => machine !== this.b1);
   }
@@ -168,6 +172,13 @@ export class DbCluster {
     return this.#start({ port: writesPort, perSecond: pagesPerSecond, writes });
   }
 
+  /** Starts to commit on every server directly. Call it before `startWrites`: its rows belong to that run. */
+  startProbe(): CommitProbe {
+    const probe = startCommitProbe(this.all, this.account, -(this.#run + 1));
+    this.#loads.push(probe);
+    return probe;
+  }
+
   startReads(): Promise<SqlLoad> {
     return this.#start({ port: readsPort, perSecond: readsPerSecond });
   }
@@ -193,15 +204,19 @@ export class DbCluster {
 
   /**
    * Checks that one server accepts writes, that all have the same position, and that all have every acknowledged row
-   * of the last run.
+   * of the last run. `commits`: those of its probe.
    */
-  async expectNothingLost(report: SqlReport): Promise<void> {
+  async expectNothingLost(report: SqlReport, commits?: readonly Commit[]): Promise<void> {
+    expect(commits, 'the commits of the probe').not.toEqual([]);
+    const probed = { acknowledged: (commits ?? []).map(({ row }) => row) };
     expect(report.acknowledged.length).toBeGreaterThan(0);
     expect(report.open, 'rows that were never acknowledged').toBe(0);
     await this.waitUntilEqual();
     for (const machine of this.all) {
       const missing = await missingOn(machine, this.#run, report);
       expect(missing, `rows that are missing on ${machine.name}`).toEqual([]);
+      const lost = await missingOn(machine, -this.#run, probed);
+      expect(lost, `rows of the probe that are missing on ${machine.name}`).toEqual([]);
     }
   }
 

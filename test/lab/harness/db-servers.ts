@@ -17,10 +17,10 @@ import type { SqlReport } from './sql-load.ts';
 /** A running server answers within milliseconds. One that is frozen must not delay the checks of the others. */
 const timeoutMs = 1_000;
 
-/** Connects as root through the server's socket, as the host sees it. */
-export async function openServer({ name }: LabMachine): Promise<Connection> {
+/** Connects through the server's socket, as the host sees it. */
+export async function openServer({ name }: LabMachine, account = { user: 'root' }): Promise<Connection> {
   const socketPath = await socketIn(name, '/run/mysqld/mysqld.sock');
-  const connection = await createConnection({ socketPath, user: 'root', connectTimeout: scaled(timeoutMs) });
+  const connection = await createConnection({ socketPath, ...account, connectTimeout: scaled(timeoutMs) });
   connection.on('error', () => undefined);
   return connection;
 }
@@ -70,7 +70,7 @@ export async function rowsOf(machine: LabMachine, run: number): Promise<Readonly
 export async function missingOn(
   machine: LabMachine,
   run: number,
-  { acknowledged }: SqlReport,
+  { acknowledged }: Pick<SqlReport, 'acknowledged'>,
 ): Promise<readonly number[]> {
   const there = await rowsOf(machine, run);
   return acknowledged.filter((n) => !there.has(n));

@@ -105,9 +105,9 @@ async function work(): Promise<void> {
 }
 
 const working = Promise.all(Array.from({ length: workers }, work));
-await lines.next();
+const isAbandoned = (await lines.next()).value === 'abandon';
 ending.abort();
-await Promise.race([working, pause(maxWaitMs)]);
+if (!isAbandoned) await Promise.race([working, pause(maxWaitMs)]);
 const report: SqlReport = {
   acknowledged,
   open,

@@ -43,6 +43,8 @@ export interface SqlReport {
 export interface SqlLoad {
   /** Starts nothing new, waits for open rows, and returns the results. Further calls return the same. */
   stop(): Promise<SqlReport>;
+  /** Ends without a wait for open rows, because the machine has lost power. `stop` then returns the results. */
+  abandon(): void;
 }
 
 const program = new URL('sql-load-program.ts', import.meta.url).pathname;
@@ -61,6 +63,7 @@ export async function startSqlLoad(machine: LabMachine, options: SqlLoadOptions)
   child.stdin.write(`${JSON.stringify(options)}\n`);
   let report: Promise<SqlReport> | undefined;
   return {
+    abandon: () => void child.stdin.end('abandon\n'),
     stop: () => {
       child.stdin.end();
       report ??= ended.then(async () => JSON.parse(await output) as SqlReport);

@@ -10,7 +10,9 @@ describe('databases on two releases of Debian', () => {
   let [b1, b2, b3]: LabMachine[] = [];
 
   beforeAll(async () => {
-    stage = await DbCluster.open({ b1: { release: 12 }, b2: { release: 12 }, b3: { release: 13 } });
+    stage = await DbCluster.open({
+      shape: { b1: { release: 12 }, b2: { release: 12 }, b3: { release: 13 } },
+    });
     [b1, b2, b3] = stage.all;
   });
 

@@ -37,7 +37,7 @@ describe('disks and restored machines', () => {
   let b1: LabMachine;
 
   beforeAll(async () => {
-    stage = await DbCluster.open({}, useOwnDisk);
+    stage = await DbCluster.open({ prepare: useOwnDisk });
     b1 = stage.b1;
   });
 

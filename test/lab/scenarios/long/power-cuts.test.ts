@@ -19,7 +19,7 @@ describe('the primary has its own kernel, and loses power with its page cache du
   let b2: LabMachine;
 
   beforeAll(async () => {
-    stage = await DbCluster.open({ b2: emulated });
+    stage = await DbCluster.open({ shape: { b2: emulated } });
     b2 = stage.lab.machine('b2');
   });
 
