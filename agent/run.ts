@@ -21,6 +21,7 @@ import { sendMails } from './apps/mail-queue.ts';
 import { ReleaseLoop } from './apps/release-loop.ts';
 import { keepSessionCopies } from './apps/session-copies.ts';
 import { watchVisits } from './apps/watch-visits.ts';
+import { startFencing } from './database/fencing.ts';
 import { startReplicationHeartbeat } from './database/replication-heartbeat.ts';
 import { freeStuckWrites } from './database/stuck-writes.ts';
 import { followView } from './follow-view.ts';
@@ -157,6 +158,13 @@ async function runParts(input: AgentInput): Promise<void> {
         view: parts.view,
         onStuck: () => freeStuckWrites({ ...parts, sql: systemSql }),
         onSample: (words) => parts.facts.setWatched('db', { ...words, ...parts.backups.words() }),
+      }).ended,
+    'the fence of the database': () =>
+      startFencing({
+        ...host,
+        ...parts,
+        sql: systemSql,
+        report: (words) => parts.facts.setWatched('db', words, 'fence'),
       }).ended,
     'the API': () => aborted(signal).then(() => api.close()),
   };

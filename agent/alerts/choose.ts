@@ -31,6 +31,8 @@ const rules: Readonly<Record<string, Rule>> = {
   'store-not-writable': { afterSeconds: shortSeconds, byMaintenance: true },
   'primary-lost': { afterSeconds: shortSeconds, byMaintenance: true },
   'primary-stuck': { afterSeconds: shortSeconds },
+  'primary-fenced': { afterSeconds: shortSeconds },
+  'writes-wait': { afterSeconds: shortSeconds },
   'primary-outdated': { afterSeconds: minute },
   'databases-diverged': { afterSeconds: minute },
   'own-writes-saved': { afterSeconds: minute, each: true },

@@ -64,6 +64,9 @@ const tellEveryMs = 15_000;
 /** The rest of the machine needs this space. Its store of decisions may be on the same disk. */
 const keptFreeBytes = 512 * 1024 * 1024;
 
+/** Short, so that other traffic does not wait behind a long burst. */
+const throttlePeriodMs = 20;
+
 const mebibyte = 1024 * 1024;
 
 /**
@@ -82,7 +85,7 @@ export async function takeClone(parts: CloneParts, step: CloneStep): Promise<voi
     const primary = step.saves === true ? await compared(parts, donor) : undefined;
     // Without space for these writes, the copy would be of no use.
     if (primary !== undefined) await parts.saveOwnWrites(primary, parts.signal);
-    await copy(parts, donor, step.older);
+    await copy(parts, donor, step);
     await (step.older ? disk.upgradeClone(parts.signal) : disk.prepareClone(parts.signal));
     const position = await disk.positionOfClone();
     await services.stop(step.service);
@@ -110,9 +113,10 @@ async function tellSaved({ journal }: CloneParts, saved: SavedWrites | undefined
   await journal.tell({ kind: 'healed', role: 'db', id: 'db.own-writes-saved', sentence });
 }
 
-/** Copies the data. `prepared`: the donor makes them consistent before it sends them. */
-async function copy(parts: CloneParts, donor: PeerPlace, prepared: boolean): Promise<void> {
+/** Copies the data. An older donor makes them consistent before it sends them. */
+async function copy(parts: CloneParts, donor: PeerPlace, step: CloneStep): Promise<void> {
   const { clock, disk, signal } = parts;
+  const { older: prepared, bytesPerSecond } = step;
   const api = await parts.api();
   const startedMs = clock.monotonicMs();
   let [bytes, toldMs] = [0, startedMs];
@@ -134,8 +138,26 @@ async function copy(parts: CloneParts, donor: PeerPlace, prepared: boolean): Pro
       if (free < keptFreeBytes) full.abort(new Error('the disk does not have enough space for the copy'));
     });
   };
-  await disk.unpackClone(source, prepared, onBytes, ended);
+  await disk.unpackClone(throttled(clock, source, bytesPerSecond), prepared, onBytes, ended);
   tell('db.clone-finished', 'copied data');
+}
+
+/** Pauses whenever the pieces of a period have arrived before its end. The sender then waits too. */
+async function* throttled(
+  clock: Clock,
+  source: AsyncIterable<Uint8Array>,
+  bytesPerSecond: number,
+): AsyncGenerator<Uint8Array> {
+  let [bytes, sinceMs] = [0, clock.monotonicMs()];
+  for await (const piece of source) {
+    yield piece;
+    bytes += piece.length;
+    const dueMs = (bytes / bytesPerSecond) * 1_000;
+    if (dueMs < throttlePeriodMs) continue;
+    const earlyMs = sinceMs + dueMs - clock.monotonicMs();
+    if (earlyMs > 0) await clock.sleep(earlyMs);
+    [bytes, sinceMs] = [0, clock.monotonicMs()];
+  }
 }
 
 function refused(found: readonly string[]): MusterError {

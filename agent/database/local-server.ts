@@ -1,9 +1,10 @@
 import { schemaVersion } from '../../coordinator/protocol/cluster.ts';
 import type { ServerHistory, ServerReport } from '../../coordinator/protocol/databases.ts';
 import type { DecisionSource } from '../../coordinator/store/source.ts';
+import { ownOrigin } from '../../roles/db/files.ts';
 import { details } from '../../roles/db/health.ts';
 import { fullHistory } from '../../roles/db/missing-writes.ts';
-import { ownOrigin, serverSteps } from '../../roles/db/plan.ts';
+import { serverSteps } from '../../roles/db/plan.ts';
 import { hasUnreadRelayLog } from '../../roles/db/relay-log.ts';
 import { originPath } from '../../roles/db/service.ts';
 import { DbSettings } from '../../roles/db/settings.ts';

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { primaryOn } from '../../roles/db/missing-writes.ts';
+import { isStrict } from '../../roles/db/settings.ts';
 import { type DatabaseDecision, type DatabaseView, failoverMark } from '../../roles/model/database.ts';
 import { whyNotFollow } from '../../roles/model/debian-releases.ts';
 import { diskTrouble } from '../../roles/model/disk-report.ts';
@@ -42,7 +43,7 @@ export function strandedBy(source: NodeView, nodes: readonly NodeView[]): readon
 /**
  * Chooses the ackers. An acker is replaced when its node is dead or has left, or when none of the ackers works any
  * more. Replicas that keep up fill the free places. Without ackers the primary continues alone. This is recorded
- * before it does so.
+ * before it does so. With `db.durability: strict`, it waits for the failed ones instead.
  */
 function keepAckers(view: View, snapshot: Snapshot, database: DatabaseView, now: Date): Change[] {
   const carriers = carriersOf(view, 'db').filter(({ record }) => record.id !== database.primary);
@@ -67,9 +68,10 @@ function keepAckers(view: View, snapshot: Snapshot, database: DatabaseView, now:
     );
   const kept = allGone ? [] : members;
   const more = carriers.filter((node) => !kept.includes(node) && follows(node));
-  const ackers = promotable(kept, more)
+  const ackers = suitable(view, primary, kept, more)
     .slice(0, mostAckers)
     .map(({ record }) => record.id);
+  if (ackers.length === 0 && isStrict(view) && hasFailedAcker(view, database)) return [];
   if (isDeepStrictEqual(new Set(ackers), new Set(before))) return [];
   const names = carriers.filter(({ record }) => ackers.includes(record.id)).map(({ record }) => record.name);
   const sentence =
@@ -82,16 +84,35 @@ function keepAckers(view: View, snapshot: Snapshot, database: DatabaseView, now:
 }
 
 /**
- * The replicas that should acknowledge: those that all others can follow, so that each acker can become the primary.
- * An acker with a later release remains until one of them acknowledges.
+ * The replicas that should acknowledge: those that all others can follow, so that each acker can become the primary. Of
+ * these, the ones that do not fail together with the primary, if there are any. Other ackers remain until one of them
+ * acknowledges.
  */
-function promotable(kept: readonly NodeView[], more: readonly NodeView[]): readonly NodeView[] {
+function suitable(
+  { domains = {} }: View,
+  primary: NodeView,
+  kept: readonly NodeView[],
+  more: readonly NodeView[],
+): readonly NodeView[] {
   const replicas = [...kept, ...more];
   const oldest = replicas.filter((node) => strandedBy(node, replicas).length === 0);
+  const domain = domains[primary.record.id];
+  const apart = oldest.filter(({ record }) => domain === undefined || domains[record.id] !== domain);
+  const best = apart.length > 0 ? apart : oldest;
   const acknowledges = kept.some(
-    (node) => oldest.includes(node) && follows(node) && node.facts?.details?.db?.['acks'] === 'yes',
+    (node) => best.includes(node) && follows(node) && node.facts?.details?.db?.['acks'] === 'yes',
   );
-  return acknowledges ? oldest : [...oldest, ...kept.filter((node) => !oldest.includes(node))];
+  return acknowledges ? best : [...best, ...kept.filter((node) => !best.includes(node))];
+}
+
+/** Whether an acker is missing because of a failure, and not because the operator has removed its node or its role. */
+function hasFailedAcker({ nodes }: View, { ackers = [] }: DatabaseView): boolean {
+  return nodes.some(
+    (node) =>
+      ackers.includes(node.record.id) &&
+      node.verdict !== 'left' &&
+      (node.roles.includes('db') || node.verdict !== 'alive'),
+  );
 }
 
 /**

@@ -1,4 +1,5 @@
 import { hasDiverged } from '../../roles/db/missing-writes.ts';
+import { isStrict } from '../../roles/db/settings.ts';
 import { timelineOf } from '../../roles/db/timeline.ts';
 import type { DatabaseView, GtidPosition } from '../../roles/model/database.ts';
 import { whyNotFollow } from '../../roles/model/debian-releases.ts';
@@ -68,7 +69,8 @@ export function noteClosed(
 
 /**
  * Completes the move: the new primary may be opened from now on. Replicas that acknowledged continue to do so, if they
- * have the same version of the data. The former primary acknowledges too, unless it is lost.
+ * have the same version of the data. The former primary acknowledges too, unless it is lost. With `db.durability: strict`,
+ * the new primary waits for a lost one if there is no other replica.
  */
 export function completeMove(
   view: View,
@@ -83,9 +85,10 @@ export function completeMove(
   const before = target !== undefined && hasDiverged(view, target) ? [] : (database.ackers ?? []);
   const former = lost === true ? [] : [database.primary];
   const possible = [...new Set([...before, ...former])].filter((id) => id !== to);
-  const ackers = possible.filter((id) => canAcknowledge(view, id, to)).slice(0, mostAckers);
+  const able = possible.filter((id) => canAcknowledge(view, id, to)).slice(0, mostAckers);
+  const ackers = able.length === 0 && isStrict(view) ? [database.primary] : able;
   // The former primary has all writes up to here.
-  const isSafe = database.safe === true && former.length > 0 && ackers.length === possible.length;
+  const isSafe = database.safe === true && former.length > 0 && able.length === possible.length;
   const moved = { primary: to, term: (database.term ?? 0) + 1, since: now.toISOString(), ackers, opened: at };
   const decision = withSafe({ ...rest, ...moved }, isSafe);
   const sentence = `${nameOf(view, to)} is the database primary`;

@@ -1,5 +1,5 @@
 import { backupMark } from '../../roles/model/backup.ts';
-import { timeZoneMark } from '../../roles/model/database.ts';
+import { durabilityMark, timeZoneMark } from '../../roles/model/database.ts';
 import { MusterError } from '../../roles/model/errors.ts';
 import { hasMark } from '../../roles/model/facts.ts';
 import { trustedMark } from '../../roles/model/trusted-proxies.ts';
@@ -12,6 +12,7 @@ import type { View } from '../../roles/model/view.ts';
 const laterSettings = [
   { path: ['backup'], mark: backupMark },
   { path: ['balancer', 'trusted'], mark: trustedMark },
+  { path: ['db', 'durability'], mark: durabilityMark },
   { path: ['db', 'timeZone'], mark: timeZoneMark },
 ] as const;
 

@@ -1,4 +1,5 @@
 import { ownDebian } from '../model/debian-releases.ts';
+import type { Observed } from '../model/observed.ts';
 import type { FileSpec } from '../model/step.ts';
 import { selfOf, type View } from '../model/view.ts';
 import { configPath, mariadb, originPath, startRolePath } from './service.ts';
@@ -54,10 +55,14 @@ function origin(view: View): FileSpec {
 }
 
 /** Which cluster the data here belong to: the cluster's id, and for a clone the position at which it was taken. */
-export function originOf(
-  text: string | undefined,
-): { readonly cluster: string; readonly at?: string } | undefined {
+function originOf(text: string | undefined): { readonly cluster: string; readonly at?: string } | undefined {
   const [cluster, at] = (text ?? '').trim().split('\n');
   if (cluster === undefined || cluster === '') return undefined;
   return at === undefined ? { cluster } : { cluster, at };
+}
+
+/** The origin of the data here. Undefined if they do not, or not yet, belong to this cluster. */
+export function ownOrigin(view: View, { texts }: Observed): ReturnType<typeof originOf> {
+  const origin = originOf(texts[originPath]);
+  return origin?.cluster === view.cluster.id ? origin : undefined;
 }

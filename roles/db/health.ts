@@ -5,10 +5,11 @@ import { servicesHealth } from '../model/service-health.ts';
 import { nameOf, type View } from '../model/view.ts';
 import type { RoleInput } from '../role.ts';
 import { waitsForAckers } from './accounts.ts';
+import { fenceOf } from './fence.ts';
+import { ownOrigin } from './files.ts';
 import { isDiverged, isHopeless } from './follow.ts';
 import { comparisonDetails, isOutdated, latestReplica, primaryOn, stoppedAt } from './missing-writes.ts';
 import { ownWritesOf, savedDetails } from './own-writes.ts';
-import { ownOrigin } from './plan.ts';
 import { mariadb } from './service.ts';
 import type { DbSettings } from './settings.ts';
 import { type ServerState, stateOf } from './state.ts';
@@ -18,6 +19,8 @@ import { databaseTaskOf } from './task.ts';
  * A primary is ready when it accepts writes. A replica is ready when it receives and applies what the primary writes.
  */
 export function health({ view, observed }: RoleInput<DbSettings>): Health {
+  if (fenceOf(view) !== undefined)
+    return { state: 'starting', reason: 'accepts no writes until the store of decisions answers' };
   const running = observed.services[mariadb.unit]?.active === 'active';
   const waits = running ? undefined : waitsFor(view, observed);
   if (waits !== undefined) return { state: 'starting', reason: waits };

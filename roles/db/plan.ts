@@ -1,22 +1,20 @@
-import type { GtidPosition } from '../model/database.ts';
-import { whyNotFollow } from '../model/debian-releases.ts';
 import { ensureFiles, ensurePackages, ensureService } from '../model/ensure.ts';
 import type { Observed } from '../model/observed.ts';
-import type { CloneStep, SqlStep, Step } from '../model/step.ts';
-import { selfOf, type View } from '../model/view.ts';
+import type { SqlStep, Step } from '../model/step.ts';
+import type { View } from '../model/view.ts';
 import type { RoleInput } from '../role.ts';
 import { databaseSteps } from './app-databases.ts';
 import { binlogSeconds } from './binlog-time.ts';
 import { ensureCopies, ensureFresh, ensureTrusted } from './certificates.ts';
+import { ensureClone } from './clone.ts';
 import { eventSteps } from './events.ts';
-import { filesOf, originOf, serverInput } from './files.ts';
-import { isHopeless } from './follow.ts';
-import { isOutdated, primaryOn, stoppedAt } from './missing-writes.ts';
+import { fenceOf } from './fence.ts';
+import { filesOf, ownOrigin, serverInput } from './files.ts';
+import { isOutdated } from './missing-writes.ts';
 import { packages } from './observed.ts';
-import { ownWritesOf } from './own-writes.ts';
 import { ensureRelayLog } from './relay-log.ts';
 import { isReplaced, killStep } from './replaced.ts';
-import { mariadb, originPath } from './service.ts';
+import { mariadb } from './service.ts';
 import type { DbSettings } from './settings.ts';
 import { packetMiB } from './sizing.ts';
 import { sqlStep } from './sql-step.ts';
@@ -30,7 +28,8 @@ import { timelineSteps } from './timeline.ts';
 export function plan({ view, settings, observed }: RoleInput<DbSettings>): Step[] {
   const files = filesOf(view, settings);
   const state = stateOf(observed);
-  if (state !== undefined && isReplaced(view, state)) return [...ensureFiles(observed, files), killStep];
+  if (state !== undefined && isReplaced(view, state))
+    return [...ensureFiles(observed, files), killStep(view)];
   const service = mayStart(view, observed) ? ensureService(observed, mariadb, files, 'restart') : [];
   const clone = ensureClone(view, observed);
   const steps = [
@@ -50,50 +49,6 @@ export function plan({ view, settings, observed }: RoleInput<DbSettings>): Step[
       ? []
       : [...serverSteps(view, settings, observed), ...ensureRelayLog(view, observed)]),
   ];
-}
-
-/**
- * Copies the data of the primary, if the primary serves and this node has no data of this cluster. Also if its data are
- * too old for the binary logs of the primary, and the primary has all of them, or all that were ever confirmed.
- */
-function ensureClone(view: View, observed: Observed): CloneStep[] {
-  const task = databaseTaskOf(view);
-  const saves = ownWritesOf(view, observed) === 'unconfirmed';
-  const replaces = saves ? stateOf(observed)?.current : replaceableData(view, observed);
-  if (task.kind !== 'replica' || view.confirmed !== true) return [];
-  if (ownOrigin(view, observed) !== undefined && replaces === undefined) return [];
-  const donor = view.nodes.find(({ record }) => record.id === task.database.primary);
-  if (donor?.facts?.details?.db?.['serves'] !== 'primary') return [];
-  const self = selfOf(view);
-  if (whyNotFollow(self, donor) !== undefined) return [];
-  const { name, id } = donor.record;
-  return [
-    {
-      kind: 'clone',
-      id: 'data-cloned',
-      service: mariadb,
-      donor: id,
-      older: whyNotFollow(donor, self) !== undefined,
-      ...(replaces === undefined ? {} : { replaces }),
-      ...(saves ? { saves } : {}),
-      why: whyClone(name, replaces, saves),
-    },
-  ];
-}
-
-function whyClone(donor: string, replaces: GtidPosition | undefined, saves: boolean): string {
-  if (saves) return `this node had writes that ${donor} never received and that were never confirmed`;
-  return replaces === undefined
-    ? `this node becomes a replica of ${donor} and has no copy of its data yet`
-    : `${donor} has all data of this node up to ${replaces}, but no longer the binary logs that follow`;
-}
-
-/** The position of the data here, if they are of no use: the primary has all of them, and no way to continue them. */
-function replaceableData(view: View, observed: Observed): GtidPosition | undefined {
-  const state = stateOf(observed);
-  if (state === undefined || !isHopeless(state)) return undefined;
-  const stopped = stoppedAt(state);
-  return primaryOn(view, stopped) === 'holds' ? stopped : undefined;
 }
 
 /** The SQL steps for the running server. */
@@ -117,18 +72,12 @@ export function serverSteps(view: View, settings: DbSettings, observed: Observed
 
 /**
  * The server starts only when the store itself confirms who is the primary, and only with data of this cluster. What
- * a machine knew before it was switched off may be out of date.
+ * a machine knew before it was switched off may be out of date. A fenced primary starts without the store, for reads.
  */
 function mayStart(view: View, observed: Observed): boolean {
-  if (view.confirmed !== true) return false;
+  if (view.confirmed !== true) return fenceOf(view) === 'reads';
   const task = databaseTaskOf(view).kind;
   return task !== 'wait' && (task === 'primary' || ownOrigin(view, observed) !== undefined);
-}
-
-/** The origin of the data here. Undefined if they do not, or not yet, belong to this cluster. */
-export function ownOrigin(view: View, { texts }: Observed): ReturnType<typeof originOf> {
-  const origin = originOf(texts[originPath]);
-  return origin?.cluster === view.cluster.id ? origin : undefined;
 }
 
 const bytesPerMiB = 1024 * 1024;

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { spreadSetting } from '../model/spread.ts';
+import type { View } from '../model/view.ts';
 
 /** Each connection has a thread. With more than this, a server spends its time on switching between threads. */
 export const mostConnections = 10_000;
@@ -30,6 +31,13 @@ export const DbSettings = z.strictObject({
     .describe(
       'How long a server keeps its binary logs, if the disk has space. A replica that was down for longer gets a new copy of the data.',
     ),
+  /** Absent until the operator sets it, because former versions of muster refuse this key: see `durabilityMark`. */
+  durability: z
+    .enum(['available', 'strict'])
+    .exactOptional()
+    .describe(
+      'What happens when the last replica that acknowledges writes fails. available (if not set): the primary continues alone. strict: writes wait until a replica is back.',
+    ),
   /**
    * New clusters have `utc`. Absent in a cluster from before this setting until the operator sets it, because the change
    * affects data, and former versions of muster refuse this key: see `timeZoneMark`.
@@ -42,3 +50,8 @@ export const DbSettings = z.strictObject({
     ),
 });
 export type DbSettings = z.infer<typeof DbSettings>;
+
+/** Whether writes must wait while no replica acknowledges them. */
+export function isStrict({ settings }: Pick<View, 'settings'>): boolean {
+  return DbSettings.parse(settings['db'] ?? {}).durability === 'strict';
+}

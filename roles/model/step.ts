@@ -156,7 +156,9 @@ export interface CloneStep extends Reasoned {
   readonly donor: NodeId;
   /** The MariaDB of the donor is older: the donor has to prepare the copy, and this machine upgrades it. */
   readonly older: boolean;
-  /** The position of the data here. The donor has all transactions up to it, so they may be deleted. */
+  /** The copy is not faster than this. */
+  readonly bytesPerSecond: number;
+  /** The position of the data here. The primary has all transactions up to it, so they may be deleted. */
   readonly replaces?: string;
   /** The donor lacks the last transactions here, which were never confirmed. They are saved to a file first. */
   readonly saves?: true;

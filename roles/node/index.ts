@@ -4,7 +4,7 @@ import { backupMark } from '../model/backup.ts';
 import { cachesLetIn } from '../model/cache-callers.ts';
 import { closureMark } from '../model/closure.ts';
 import { commandMark } from '../model/command.ts';
-import { failoverMark, timeZoneMark } from '../model/database.ts';
+import { durabilityMark, failoverMark, timeZoneMark } from '../model/database.ts';
 import { fingerprint } from '../model/fingerprint.ts';
 import { htaccessMark } from '../model/htaccess.ts';
 import { httpWorkersMark } from '../model/http-workers.ts';
@@ -51,6 +51,7 @@ export const node: Role<NodeSettings> = {
         backupMark,
         closureMark,
         commandMark,
+        durabilityMark,
         failoverMark,
         htaccessMark,
         httpWorkersMark,

@@ -49,6 +49,20 @@ describe('a database primary', () => {
     cluster.stop();
   });
 
+  it('that hears nobody is killed, later answers reads, and accepts writes again if it was not replaced', async () => {
+    const cluster = await settledCluster();
+    const former = cluster.node(1);
+    for (const agent of cluster.agents) cluster.cutOff(agent);
+    const { database } = former.services;
+    expect(await cluster.until(() => !database.runs, backSeconds)).toBeDefined();
+    expect(await cluster.until(() => database.runs, backSeconds)).toBeDefined();
+    await cluster.advance(backSeconds);
+    expect(accepts(former)).toBe(false);
+    cluster.mend();
+    expect(await cluster.settle()).toEqual([]);
+    cluster.stop();
+  });
+
   it('is not replaced if only its agent has ended', async () => {
     const cluster = await settledCluster();
     const former = cluster.node(1);

@@ -4,13 +4,13 @@ import { whyNoSuccessor } from '../../../coordinator/decide/lost-primary.ts';
 import type { Risk } from '../../../coordinator/protocol/cluster.ts';
 import { hasDiverged, latestReplica } from '../../../roles/db/missing-writes.ts';
 import { countIn } from '../../../roles/db/own-writes.ts';
-import { DbSettings } from '../../../roles/db/settings.ts';
+import { DbSettings, isStrict } from '../../../roles/db/settings.ts';
 import { timeZoneMark } from '../../../roles/model/database.ts';
 import { whyForeignDatabase } from '../../../roles/model/debian-releases.ts';
 import { diskTrouble } from '../../../roles/model/disk-report.ts';
 import { hasMark } from '../../../roles/model/facts.ts';
 import { paths } from '../../../roles/model/paths.ts';
-import { carriersOf, type NodeView, type View } from '../../../roles/model/view.ts';
+import { carriersOf, type NodeView, nameOf, type View } from '../../../roles/model/view.ts';
 
 /**
  * Returns the risks of losing data with a database server, and the problems that need an operator. `writable`: whether
@@ -74,6 +74,8 @@ function serverRisks(view: View, writable: boolean): Risk[] {
     return [lost(view, primary, writable ? carriers : [])];
   }
   if (primary.facts?.details?.db?.['serves'] === 'outdated') return [outdated(view, primary)];
+  if (primary.facts?.details?.db?.['fence'] !== undefined) return [fenced(primary)];
+  if (isStrict(view) && waitsInVain(view, primary)) return [waiting(view)];
   const trouble = diskTrouble(primary, 'db');
   if (trouble !== undefined) return [stuck(view, primary, trouble, writable ? carriers : [])];
   const others = carriers.filter(
@@ -143,6 +145,28 @@ function stuck(view: View, primary: NodeView, trouble: string, carriers: readonl
   const { outlook, next } = takeover(view, carriers, byHand);
   const sentence = `Database writes wait: on the primary ${name}, ${trouble}. ${outlook}`;
   return { code: 'primary-stuck', sentence, next };
+}
+
+function fenced({ record: { name } }: NodeView): Risk {
+  const sentence = `Database writes fail on ${name}: it hears neither a replica nor the store of decisions, so another node may be the primary now.`;
+  return {
+    code: 'primary-fenced',
+    sentence,
+    next: 'start the silent machines, or repair the network to them',
+  };
+}
+
+/** Whether commits wait for ackers, and none of them works. */
+function waitsInVain({ nodes, database }: View, { facts }: NodeView): boolean {
+  const ackers = nodes.filter(({ record }) => database?.ackers?.includes(record.id));
+  return ackers.length > 0 && (ackers.every(isGone) || facts?.details?.db?.['listeners'] === '0');
+}
+
+function waiting(view: View): Risk {
+  const names = (view.database?.ackers ?? []).map((id) => nameOf(view, id)).join(' or ');
+  const sentence = 'Database writes wait: no replica acknowledges them, and db.durability is strict.';
+  const next = `start or repair ${names}; or, to continue with one copy: muster settings set db.durability=available`;
+  return { code: 'writes-wait', sentence, next };
 }
 
 /** The primary has lost writes that a replica still has, for example because its machine was restored from a backup. */

@@ -271,6 +271,7 @@ export class SimAgent {
   async #keepDatabase(view: View, { turn }: ServedApi): Promise<void> {
     const { database } = view;
     if (database === undefined || !selfOf(view).roles.includes('db')) return;
+    this.life?.facts.setWatched('db', this.services.database.fence(view), 'fence');
     this.services.database.work(view, this.#world.databaseOf(this.id, database.primary));
     await turn(database.epoch).catch(() => undefined);
   }

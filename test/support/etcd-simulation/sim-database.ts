@@ -1,6 +1,7 @@
 import { LocalServer } from '../../../agent/database/local-server.ts';
 import { Gate } from '../../../agent/reconcile/sql-gate.ts';
-import { isHopeless } from '../../../roles/db/follow.ts';
+import { type FenceJudgement, fenceOf, judgeFence, notFenced } from '../../../roles/db/fence.ts';
+import { isDiverged, isHopeless } from '../../../roles/db/follow.ts';
 import { details } from '../../../roles/db/health.ts';
 import { primaryOn, stoppedAt } from '../../../roles/db/missing-writes.ts';
 import { isReplaced } from '../../../roles/db/replaced.ts';
@@ -52,6 +53,8 @@ export class SimDatabase {
   /** The writes whose clients wait for an acknowledgement. */
   #waiting: readonly Write[] = [];
   readonly #files = new FakeFiles();
+  #acknowledged = 0;
+  #judged: FenceJudgement = notFenced;
   #openings = 0;
   #openedIn = 0;
   runs = false;
@@ -87,12 +90,19 @@ export class SimDatabase {
     this.runs = false;
   }
 
+  /** One round of the fence. Returns the words for the facts. */
+  fence(view: View): Details {
+    const commits = { waiting: this.#waiting.length, acknowledged: this.#acknowledged };
+    this.#judged = judgeFence(this.#judged, this.readOnly ? undefined : commits, view.confirmed === true);
+    return this.#judged.fence === undefined ? {} : { fence: this.#judged.fence };
+  }
+
   /** One cycle of the role. `donor`: the server of the primary, if it answers. */
   work(view: View, donor: SimDatabase | undefined): void {
     const task = databaseTaskOf(view);
     if (task.kind === 'wait') return;
     if (this.runs && isReplaced(view, this.#state())) this.halt();
-    if (view.confirmed !== true && !this.runs) return;
+    if (view.confirmed !== true && !this.runs && fenceOf(view) !== 'reads') return;
     if (task.kind === 'primary' && this.#origin === undefined)
       this.#files.put(originPath, `${view.cluster.id}\n`);
     const isUseless = this.runs && this.#isUseless(view);
@@ -195,6 +205,7 @@ export class SimDatabase {
 
   /** All clients that wait are told that their writes are done. */
   #answer(): void {
+    this.#acknowledged += this.#waiting.length;
     this.#tell(this.#waiting);
     this.#waiting = [];
   }
@@ -241,6 +252,8 @@ export class SimDatabase {
 
   #isUseless(view: View): boolean {
     const state = this.#state();
+    // The real server saves these writes first.
+    if (view.database !== undefined && isDiverged(view.database, state)) return true;
     return state.source !== undefined && isHopeless(state) && primaryOn(view, stoppedAt(state)) === 'holds';
   }
 

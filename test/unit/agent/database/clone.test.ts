@@ -15,6 +15,7 @@ const step: CloneStep = {
   service: mariadb,
   donor: donor.id,
   older: false,
+  bytesPerSecond: Number.POSITIVE_INFINITY,
   why: 'it must replicate b2',
 };
 const mebibyte = 1024 * 1024;
@@ -83,7 +84,12 @@ describe('a copy of the databases', () => {
     for (let at = 0; at < count; at += 1) yield new Uint8Array(mebibyte);
   }
 
-  const take = (older = false, replaces?: string, saves?: true): Promise<void> =>
+  const take = (
+    older = false,
+    replaces?: string,
+    saves?: true,
+    bytesPerSecond = step.bytesPerSecond,
+  ): Promise<void> =>
     takeClone(
       {
         disk,
@@ -107,10 +113,22 @@ describe('a copy of the databases', () => {
       {
         ...step,
         older,
+        bytesPerSecond,
         ...(replaces === undefined ? {} : { replaces }),
         ...(saves === undefined ? {} : { saves }),
       },
     );
+
+  it('is not faster than its limit', async () => {
+    const taken = take(false, undefined, undefined, mebibyte);
+    let isDone = false;
+    void taken.then(() => {
+      isDone = true;
+    });
+    while (!isDone) await clock.advance(100);
+    expect(clock.monotonicMs()).toBeGreaterThanOrEqual(4_000);
+    expect(disk.log).toContain('unpack');
+  });
 
   it('is complete before the server stops, and records its cluster and position', async () => {
     await take();

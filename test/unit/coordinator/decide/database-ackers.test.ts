@@ -245,3 +245,44 @@ describe('the ackers', () => {
     expect(await after(seen([{}, replica, replica]), decision)).toBeUndefined();
   });
 });
+
+describe('with db.durability strict, the ackers', () => {
+  it.each<{ when: string; nodes: DbSketch[]; are: string[] | undefined }>([
+    { when: 'the only one is unreachable', nodes: [{}, { verdict: 'unreachable' }], are: undefined },
+    {
+      when: 'the only one is dead and has lost its role',
+      nodes: [{}, { verdict: 'dead', roles: [] }],
+      are: undefined,
+    },
+    { when: 'the only one has a frozen disk', nodes: [{}, frozen], are: undefined },
+    { when: 'another replica keeps up', nodes: [{}, { verdict: 'unreachable' }, replica], are: [b3] },
+    { when: 'the operator has removed the only one', nodes: [{}, { verdict: 'left' }], are: [] },
+    { when: 'the operator has taken the role from the only one', nodes: [{}, { roles: [] }], are: [] },
+  ])('when $when', async ({ nodes, are }) => {
+    const view = { ...seen(nodes), settings: { db: { durability: 'strict' } } };
+    expect((await after(view, { primary: b1, since: longAgo, ackers: [b2] }))?.ackers).toEqual(are);
+  });
+});
+
+describe('with b2 in the failure domain of the primary, the ackers', () => {
+  it.each<{ when: string; nodes: DbSketch[]; ackers: string[]; are: string[] | undefined }>([
+    { when: 'there is no other replica', nodes: [{}, replica], ackers: [], are: [b2] },
+    { when: 'another replica keeps up', nodes: [{}, replica, replica], ackers: [], are: [b3] },
+    {
+      when: 'the other one does not acknowledge yet',
+      nodes: [{}, replica, replica],
+      ackers: [b2],
+      are: [b3, b2],
+    },
+    { when: 'the other one acknowledges', nodes: [{}, replica, acknowledging], ackers: [b3, b2], are: [b3] },
+    {
+      when: 'the other one is lost',
+      nodes: [{}, replica, { verdict: 'unreachable' }],
+      ackers: [b3],
+      are: [b2],
+    },
+  ])('when $when', async ({ nodes, ackers, are }) => {
+    const view = { ...seen(nodes), domains: { [b1]: 'rack1', [b2]: 'rack1' } };
+    expect((await after(view, { primary: b1, since: longAgo, ackers }))?.ackers).toEqual(are);
+  });
+});

@@ -122,6 +122,19 @@ describe('a completed move', () => {
   });
 });
 
+it.each([
+  { durability: 'available', ackers: [] },
+  { durability: 'strict', ackers: [recordOf(1).id] },
+])('the only replica replaces a lost primary, with db.durability $durability', ({ durability, ackers }) => {
+  const move = { to: recordOf(2).id, at: '0-1-9', lost: true };
+  const decision = { primary: recordOf(1).id, since: '2026-01-01T00:00:00.000Z', ackers: [move.to], move };
+  const key = keyOf('database');
+  const entries = { [key]: { value: JSON.stringify(decision), modRevision: 1 } };
+  const view = { ...viewOf(db(1, 12), db(2, 12)), settings: { db: { durability } } };
+  const { transaction } = completeMove(view, { revision: 1, entries }, { now: new Date(0), at: move.at });
+  expect(JSON.parse(transaction.put?.[key] ?? '')).toMatchObject({ ackers });
+});
+
 describe('the timeline of the data', () => {
   const since = '2026-01-01T00:00:00.000Z';
   it.each<{ when: string; move: Partial<NonNullable<DatabaseDecision['move']>>; timeline: string }>([

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { requireSettingsKnown } from '../../../../coordinator/decide/known-settings.ts';
 import { backupMark } from '../../../../roles/model/backup.ts';
-import { timeZoneMark } from '../../../../roles/model/database.ts';
+import { durabilityMark, timeZoneMark } from '../../../../roles/model/database.ts';
 import { trustedMark } from '../../../../roles/model/trusted-proxies.ts';
 import { type NodeSketch, viewOf } from '../../../support/sketches.ts';
 
-const marks = [backupMark, trustedMark, timeZoneMark].map(({ name, value }) => [name, value]);
+const marks = [backupMark, durabilityMark, trustedMark, timeZoneMark].map(({ name, value }) => [name, value]);
 const current: NodeSketch = { ordinal: 1, details: { node: Object.fromEntries(marks) } };
 const older: NodeSketch = { ordinal: 2 };
 
@@ -20,7 +20,12 @@ it.each([
   },
   { what: 'accepted if it was set before', nodes: [current, older], before: true, is: true },
 ])('a new setting is $what', ({ nodes, before, is }) => {
-  for (const wanted of [{ backup: {} }, { balancer: { trusted: [] } }, { db: { timeZone: 'utc' } }]) {
+  for (const wanted of [
+    { backup: {} },
+    { balancer: { trusted: [] } },
+    { db: { timeZone: 'utc' } },
+    { db: { durability: 'strict' } },
+  ]) {
     const view = { ...viewOf(...nodes), settings: before ? wanted : { balancer: {} } };
     expect(() => requireSettingsKnown(view, { balancer: {} })).not.toThrow();
     const change = (): void => requireSettingsKnown(view, wanted);

@@ -135,6 +135,29 @@ it.each<{
   expect(killed).toHaveLength(kills ? 1 : 0);
 });
 
+it.each([
+  { fence: 'killed', server: 'writable', confirmed: false, does: ['kill mariadb.service'] },
+  { fence: 'killed', server: 'off', confirmed: false, does: [] },
+  { fence: 'killed', server: 'off', confirmed: true, does: ['start mariadb.service'] },
+  { fence: 'reads', server: 'off', confirmed: false, does: ['start mariadb.service'] },
+  { fence: 'reads', server: 'read-only', confirmed: false, does: [] },
+  { fence: 'reads', server: 'read-only', confirmed: true, does: ['writes-opened'] },
+])(
+  'a primary with the fence $fence is $server, store answers: $confirmed',
+  ({ fence, server, confirmed, does }) => {
+    const view: View = {
+      ...viewOf({ ordinal: 1, roles: ['db'], details: { db: { fence } } }),
+      ...(confirmed ? { confirmed } : {}),
+      database: { primary: first, since, epoch: 3, ackers: [second] },
+    };
+    const active = { unit: 'mariadb.service', installed: true, active: 'active', enabled: false } as const;
+    const up: Observed = { ...certified, services: { 'mariadb.service': active } };
+    const state = server === 'writable' ? { readOnly: false, acknowledged: true } : {};
+    const observed = server === 'off' ? certified : observedOf({ ...inertServer, ...state }, up);
+    expect(actions(view, observed).filter((action) => /^(kill|start|writes-)/.test(action))).toEqual(does);
+  },
+);
+
 it('a replica loads a new authority, and writes nothing to its own binary log', () => {
   const view = chosen(second);
   const replica = { ...inertServer, host: `${second}.muster`, receives: 'Yes', applies: true };

@@ -33,6 +33,11 @@ const web = (ordinal: number): NodeSketch => ({ ordinal, roles: ['web'] });
 
 describe('the risks for the databases', () => {
   it.each([
+    {
+      what: 'the primary hears nobody',
+      is: risksWhen(false, [2], says(1, { fence: 'killed' }), db(2, 'unreachable')),
+      risks: ['primary-fenced: start the silent machines, or repair the network to them'],
+    },
     { what: 'the only node', is: risksOf([], db(1)), risks: [] },
     {
       what: 'one database server in a cluster of two nodes',
@@ -138,4 +143,18 @@ describe('the risks for the databases', () => {
   it('are empty before a primary is chosen', () => {
     expect(databaseRisks(viewOf(db(1), db(2)), true)).toEqual([]);
   });
+});
+
+it.each([
+  { acker: db(2, 'unreachable'), codes: ['writes-wait'] },
+  { acker: db(2), codes: [] },
+])('with db.durability strict, an acker that is $acker.verdict is reported as $codes', ({ acker, codes }) => {
+  const database = {
+    primary: recordOf(1).id,
+    since: '2026-01-01T00:00:00.000Z',
+    ackers: [recordOf(2).id],
+    epoch: 1,
+  };
+  const view = { ...viewOf(db(1), acker), database, settings: { db: { durability: 'strict' } } };
+  expect(databaseRisks(view, true).map(({ code }) => code)).toEqual(codes);
 });

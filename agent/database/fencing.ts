@@ -1,0 +1,62 @@
+import * as z from 'zod';
+import type { DecisionSource } from '../../coordinator/store/source.ts';
+import { type Commits, fenceRoundMs, judgeFence, notFenced } from '../../roles/db/fence.ts';
+import type { Details } from '../../roles/model/facts.ts';
+import type { Clock, Random, Sql } from '../../roles/model/ports.ts';
+import type { View } from '../../roles/model/view.ts';
+import { unlessAborted } from '../runtime/aborted.ts';
+import { type Loop, startLoop } from '../runtime/loop.ts';
+
+export interface FencingParts {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly signal: AbortSignal;
+  readonly sql: Sql;
+  readonly source: Pick<DecisionSource, 'answers' | 'refresh'>;
+  readonly view: () => View | undefined;
+  /** Publishes the fence in the facts of this node. The plan of the role then kills or starts the server. */
+  readonly report: (words: Details) => void;
+}
+
+/** A server whose commits hang still answers this, because it needs no lock. */
+const question =
+  "SHOW GLOBAL STATUS WHERE Variable_name IN ('Rpl_semi_sync_master_wait_sessions', 'Rpl_semi_sync_master_yes_tx')";
+const timeoutMs = 2_000;
+
+const Count = z.object({ Value: z.coerce.number() });
+/** MariaDB sorts the rows by name. */
+const Answer = z.tuple([z.tuple([Count, Count])]);
+
+/** Notices that this node, as the primary, hears neither an acker nor the store: see roles/db/fence.ts. */
+export function startFencing(parts: FencingParts): Loop {
+  const { source, signal } = parts;
+  let judged = notFenced;
+  let asking: Promise<void> | undefined;
+  return startLoop({
+    ...parts,
+    periodMs: fenceRoundMs,
+    run: async () => {
+      const commits = judged.fence === undefined ? await unlessAborted(signal, commitsOf(parts)) : undefined;
+      judged = judgeFence(judged, commits, source.answers());
+      parts.report(judged.fence === undefined ? {} : { fence: judged.fence });
+      // Without a request, a node notices a silent store only after half a minute.
+      if (judged.fence === undefined && judged.rounds > 0)
+        asking ??= source.refresh().finally(() => {
+          asking = undefined;
+        });
+      return false;
+    },
+    onError: async () => undefined,
+  });
+}
+
+async function commitsOf({ view, sql }: FencingParts): Promise<Commits | undefined> {
+  const { self, database } = view() ?? {};
+  if (database === undefined || database.primary !== self || (database.ackers ?? []).length === 0)
+    return undefined;
+  // The role's own cycle reports a server that does not answer.
+  const answer = Answer.safeParse(await sql.run([question], timeoutMs).catch(() => undefined));
+  if (!answer.success) return undefined;
+  const [[waiting, acknowledged]] = answer.data;
+  return { waiting: waiting.Value, acknowledged: acknowledged.Value };
+}

@@ -1,0 +1,63 @@
+import { selfOf, type View } from '../model/view.ts';
+
+/**
+ * A primary that hears neither the store nor an acker may have been replaced. Its clients wait for acknowledgements, and
+ * MariaDB would tell them "done" after a `KILL QUERY` or a shutdown (see replaced.ts). So the node kills its own server.
+ *
+ * `killed`: the server stays off. If the store answers now, the server starts with the right role: a replaced primary rolls
+ * back what nobody acknowledged, and needs no new copy.
+ *
+ * `reads`: the store is still silent. The server starts read-only, and keeps these writes, because it may still be the
+ * primary. If it was replaced, they are saved to a file (own-writes.ts).
+ */
+export type Fence = 'killed' | 'reads';
+
+/** What the agent has seen. It counts rounds and not time, so that a suspended machine does not count its pause. */
+export interface FenceJudgement {
+  readonly fence?: Fence;
+  /** The rounds in which commits waited and none was acknowledged, or the rounds since the kill. */
+  readonly rounds: number;
+  /** The number of acknowledged commits in the last round. */
+  readonly acknowledged?: number;
+}
+
+export const notFenced: FenceJudgement = { rounds: 0 };
+
+/** The time between two rounds. */
+export const fenceRoundMs = 1_000;
+
+/** Longer than an election of etcd (4 s), after which the leader can still decide that the primary continues alone. */
+const killAfterRounds = 5;
+
+/** Most interruptions of a network are shorter. A longer wait would keep readers out for longer. */
+const readsAfterRounds = 30;
+
+/** The commits of a primary: how many wait for an acknowledgement now, and how many got one since its start. */
+export interface Commits {
+  readonly waiting: number;
+  readonly acknowledged: number;
+}
+
+/** Judges one round. `commits`: undefined if this node is not the primary, or if its server does not answer. */
+export function judgeFence(
+  before: FenceJudgement,
+  commits: Commits | undefined,
+  storeAnswers: boolean,
+): FenceJudgement {
+  if (before.fence !== undefined) {
+    const rounds = before.rounds + 1;
+    return storeAnswers ? notFenced : { fence: rounds < readsAfterRounds ? 'killed' : 'reads', rounds };
+  }
+  if (commits === undefined) return notFenced;
+  const { waiting, acknowledged } = commits;
+  const rounds = waiting > 0 && acknowledged === before.acknowledged ? before.rounds + 1 : 0;
+  return rounds >= killAfterRounds && !storeAnswers
+    ? { fence: 'killed', rounds: 0 }
+    : { rounds, acknowledged };
+}
+
+/** The fence that this node has published in `facts.details.db`. It ends as soon as the store answers. */
+export function fenceOf(view: View): Fence | undefined {
+  const word = selfOf(view).facts?.details?.db?.['fence'];
+  return view.confirmed !== true && (word === 'killed' || word === 'reads') ? word : undefined;
+}
