@@ -164,6 +164,7 @@ async function runParts(input: AgentInput): Promise<void> {
         ...host,
         ...parts,
         sql: systemSql,
+        address: config.address,
         report: (words) => parts.facts.setWatched('db', words, 'fence'),
       }).ended,
     'the API': () => aborted(signal).then(() => api.close()),

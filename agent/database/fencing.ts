@@ -1,3 +1,4 @@
+import { networkInterfaces } from 'node:os';
 import * as z from 'zod';
 import type { DecisionSource } from '../../coordinator/store/source.ts';
 import { type Commits, fenceRoundMs, judgeFence, notFenced } from '../../roles/db/fence.ts';
@@ -12,6 +13,8 @@ export interface FencingParts {
   readonly random: Random;
   readonly signal: AbortSignal;
   readonly sql: Sql;
+  /** The address of this node. */
+  readonly address: string;
   readonly source: Pick<DecisionSource, 'answers' | 'refresh'>;
   readonly view: () => View | undefined;
   /** Publishes the fence in the facts of this node. The plan of the role then kills or starts the server. */
@@ -37,7 +40,7 @@ export function startFencing(parts: FencingParts): Loop {
     periodMs: fenceRoundMs,
     run: async () => {
       const commits = judged.fence === undefined ? await unlessAborted(signal, commitsOf(parts)) : undefined;
-      judged = judgeFence(judged, commits, source.answers());
+      judged = judgeFence(judged, commits, source.answers(), judged.fence === undefined || hasLink(parts));
       parts.report(judged.fence === undefined ? {} : { fence: judged.fence });
       // Without a request, a node notices a silent store only after half a minute.
       if (judged.fence === undefined && judged.rounds > 0)
@@ -48,6 +51,11 @@ export function startFencing(parts: FencingParts): Loop {
     },
     onError: async () => undefined,
   });
+}
+
+/** Node.js lists only the interfaces that have a carrier. */
+function hasLink({ address }: FencingParts): boolean {
+  return Object.values(networkInterfaces()).some((all) => all?.some((one) => one.address === address));
 }
 
 async function commitsOf({ view, sql }: FencingParts): Promise<Commits | undefined> {

@@ -28,7 +28,16 @@ export type DecisionSet = Decided & {
  * Decodes a snapshot. Unknown keys are ignored. Malformed values are listed in `malformed` and do not affect the
  * others.
  */
-export function decode({ revision, entries }: Snapshot): DecisionSet {
+export function decode(snapshot: Snapshot): DecisionSet {
+  const known = decoded.get(snapshot) ?? decodeAnew(snapshot);
+  decoded.set(snapshot, known);
+  return known;
+}
+
+/** Each decider decodes the same snapshot in each turn of the leader. */
+const decoded = new WeakMap<Snapshot, DecisionSet>();
+
+function decodeAnew({ revision, entries }: Snapshot): DecisionSet {
   const revisions: Record<string, number> = {};
   const malformed: MalformedDecision[] = [];
   const values = new Map<string, Record<string, unknown>>();

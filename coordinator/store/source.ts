@@ -4,7 +4,7 @@ import { paths } from '../../roles/model/paths.ts';
 import type { Clock, Decisions, Files, Snapshot } from '../../roles/model/ports.ts';
 import type { OwnStoreFault } from '../../roles/model/voters.ts';
 import type { Certificates, PeerApi, PeerPlace } from '../protocol/peer-client.ts';
-import type { DecisionSet } from './codec.ts';
+import { type DecisionSet, decode } from './codec.ts';
 import { voterOutdated } from './errors.ts';
 import { Follower } from './follower.ts';
 import { LaterStores } from './later-stores.ts';
@@ -92,7 +92,7 @@ export interface DecisionParts {
 const brokenAfterMs = 10 * 60_000;
 
 /** A paused leader of etcd learns within a heartbeat (0.2 s) that it was replaced. */
-const staleReadMs = 1_000;
+const staleReadMs = 400;
 
 const nothing: Snapshot = { revision: 0, entries: {} };
 
@@ -138,17 +138,19 @@ export async function openDecisions(parts: DecisionParts): Promise<DecisionSourc
     const theirs = await follower.read().catch(() => undefined);
     return theirs !== undefined && isLater(theirs, await own.decisions.read(prefix)) ? theirs : undefined;
   };
-  // Debian's etcd can answer with old decisions just after its machine was paused (etcd issue 20418).
-  const readTwiceIfOld = async (prefix: string): Promise<Snapshot> => {
+  // Debian's etcd can answer with old decisions just after its machine was paused (etcd issue 20418). So it is asked again if
+  // its answer would take decisions back, or would let a database primary open after a silence.
+  const readChecked = async (prefix: string): Promise<Snapshot> => {
     const found = await own.decisions.read(prefix);
-    const isOld = otherVoters().length > 0 && holdsDecisions(found) && isOutdated(found);
-    if (!isOld || ownFault !== undefined) return found;
+    if (otherVoters().length === 0 || !holdsDecisions(found) || ownFault !== undefined) return found;
+    const opens = !mirror.reach().answered && decode(found).database?.primary === self;
+    if (!opens && !isOutdated(found)) return found;
     await clock.sleep(staleReadMs);
     return own.decisions.read(prefix);
   };
   // A single voter cannot ask another one. The decisions that it lost come from the copies of the other nodes.
   const readOwn = async (prefix: string): Promise<Snapshot> => {
-    const [found, known] = [await readTwiceIfOld(prefix), mirror.snapshot()];
+    const [found, known] = [await readChecked(prefix), mirror.snapshot()];
     const hasLost = known !== undefined && otherVoters().length === 0 && isOutdated(found);
     if (!hasLost || !holdsDecisions(found)) return found;
     if (await replaceDecisions(own.decisions, found, forNewStore(known, self))) {

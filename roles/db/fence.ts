@@ -38,14 +38,18 @@ export interface Commits {
   readonly acknowledged: number;
 }
 
-/** Judges one round. `commits`: undefined if this node is not the primary, or if its server does not answer. */
+/**
+ * Judges one round. `commits`: undefined if this node is not the primary, or if its server does not answer. `hasLink`: false
+ * while the network cable is pulled. No reader can come then, so the server stays off.
+ */
 export function judgeFence(
   before: FenceJudgement,
   commits: Commits | undefined,
   storeAnswers: boolean,
+  hasLink = true,
 ): FenceJudgement {
   if (before.fence !== undefined) {
-    const rounds = before.rounds + 1;
+    const rounds = hasLink ? before.rounds + 1 : 0;
     return storeAnswers ? notFenced : { fence: rounds < readsAfterRounds ? 'killed' : 'reads', rounds };
   }
   if (commits === undefined) return notFenced;

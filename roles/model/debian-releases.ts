@@ -72,7 +72,7 @@ export function ownDebian(view: View): DebianRelease {
 export function whyNotFollow(node: NodeView, source: NodeView): string | undefined {
   if (node.facts === undefined || source.facts === undefined) return undefined;
   const [own, other] = [mariadbOf(node), mariadbOf(source)];
-  if (own.localeCompare(other, 'en', { numeric: true }) >= 0) return undefined;
+  if (own === other || own.localeCompare(other, 'en', { numeric: true }) >= 0) return undefined;
   return `${node.record.name} has MariaDB ${own}, which cannot replicate MariaDB ${other} of ${source.record.name}`;
 }
 

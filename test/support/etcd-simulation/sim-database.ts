@@ -53,6 +53,8 @@ export class SimDatabase {
   /** The writes whose clients wait for an acknowledgement. */
   #waiting: readonly Write[] = [];
   readonly #files = new FakeFiles();
+  /** A new copy has no binary log until it receives writes. */
+  #isNewCopy = false;
   #acknowledged = 0;
   #judged: FenceJudgement = notFenced;
   #openings = 0;
@@ -148,7 +150,8 @@ export class SimDatabase {
     const last = this.#writes.at(-1)?.gtid ?? '';
     // Only a server whose relay log was not applied yet reports no received position.
     const received = last === '' ? '0-0-0' : last;
-    const server = { ...this.#server, binlog: last, received, history: historyOf(this.#writes) };
+    const binlog = this.#isNewCopy ? '' : last;
+    const server = { ...this.#server, binlog, received, history: historyOf(this.#writes) };
     const observed = observedOf(server);
     return { ...observed, texts: { [originPath]: this.#origin ?? '' } };
   }
@@ -164,6 +167,7 @@ export class SimDatabase {
     const number = Number(this.#writes.at(-1)?.gtid.split('-')[2] ?? 0) + 1;
     const write = { id, gtid: `0-${this.#server.serverId}-${number}` };
     this.#writes = [...this.#writes, write];
+    this.#isNewCopy = false;
     if (this.#server.acknowledged) this.#waiting = [...this.#waiting, write];
     else this.#tell([write]);
   }
@@ -198,6 +202,7 @@ export class SimDatabase {
     if (this.#server.receives === 'Connecting')
       this.#server = { ...this.#server, receives: 'Yes', connectedAsAcker: this.#server.acknowledges };
     this.#writes = source.#writes;
+    this.#isNewCopy = false;
     const { accounts, tables } = source.#server;
     this.#server = { ...this.#server, accounts, tables, applied: this.#writes.at(-1)?.gtid ?? '' };
     return true;
@@ -243,6 +248,7 @@ export class SimDatabase {
 
   #clone(view: View, donor: SimDatabase): void {
     this.#writes = donor.#writes;
+    this.#isNewCopy = true;
     this.#waiting = [];
     const { accounts, tables } = donor.#server;
     this.#server = { ...inertServer, accounts, tables };
@@ -266,5 +272,13 @@ export class SimDatabase {
 
 /** The last transaction of each server. */
 function historyOf(writes: readonly Write[]): string {
-  return Object.values(Object.fromEntries(writes.map(({ gtid }) => [gtid.split('-')[1], gtid]))).join(',');
+  const known = histories.get(writes);
+  if (known !== undefined) return known;
+  const last = Object.fromEntries(writes.map(({ gtid }) => [gtid.split('-')[1], gtid]));
+  const history = Object.values(last).join(',');
+  histories.set(writes, history);
+  return history;
 }
+
+/** Each cycle of each server asks for the history several times. */
+const histories = new WeakMap<readonly Write[], string>();

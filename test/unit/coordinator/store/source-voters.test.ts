@@ -21,7 +21,7 @@ beforeEach(async () => {
 
 const open: SourceStage['open'] = (self, known) => stage.open(self, known);
 
-/** An old answer of the own store is checked again after a second. */
+/** An old answer of the own store is checked again within a second. */
 const withSecondRead = (work?: Promise<void>): Promise<unknown> =>
   Promise.all([work, machine.clock.advance(1_000)]);
 

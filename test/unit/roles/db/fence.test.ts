@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type Commits, type Fence, judgeFence, notFenced } from '../../../../roles/db/fence.ts';
 
-type Round = readonly [commits: Commits | undefined, storeAnswers: boolean];
+type Round = readonly [commits: Commits | undefined, storeAnswers: boolean, hasLink?: boolean];
 
 const times = (count: number, round: Round): Round[] => Array.from({ length: count }, () => round);
 const stuck: Commits = { waiting: 1, acknowledged: 7 };
@@ -33,6 +33,11 @@ describe('the fence of a primary', () => {
       when: 'it was killed 30 rounds ago',
       rounds: [...cutOff, ...times(30, [undefined, false])],
       is: 'reads',
+    },
+    {
+      when: 'its cable was pulled until just now',
+      rounds: [...cutOff, ...times(99, [undefined, false, false]), [undefined, false]],
+      is: 'killed',
     },
     { when: 'the store is back', rounds: [...cutOff, [undefined, true]], is: undefined },
   ])('when $when: $is', ({ rounds, is }) => {
