@@ -34,19 +34,23 @@ const Answer = z.tuple([z.tuple([Count, Count])]);
 export function startFencing(parts: FencingParts): Loop {
   const { source, signal } = parts;
   let judged = notFenced;
-  let asking: Promise<void> | undefined;
+  let [isAsking, hasAnswered] = [false, false];
+  // A request to a silent store fails only after some seconds, so the rounds do not wait for it.
+  const askStore = async (): Promise<void> => {
+    isAsking = true;
+    await source.refresh();
+    [isAsking, hasAnswered] = [false, source.answers()];
+  };
   return startLoop({
     ...parts,
     periodMs: fenceRoundMs,
     run: async () => {
-      const commits = judged.fence === undefined ? await unlessAborted(signal, commitsOf(parts)) : undefined;
-      judged = judgeFence(judged, commits, source.answers(), judged.fence === undefined || hasLink(parts));
+      const isFenced = judged.fence !== undefined;
+      const commits = isFenced ? undefined : await unlessAborted(signal, commitsOf(parts));
+      judged = judgeFence(judged, commits, hasAnswered, !isFenced || hasLink(parts));
+      hasAnswered = false;
       parts.report(judged.fence === undefined ? {} : { fence: judged.fence });
-      // Without a request, a node notices a silent store only after half a minute.
-      if (judged.fence === undefined && judged.rounds > 0)
-        asking ??= source.refresh().finally(() => {
-          asking = undefined;
-        });
+      if (!isAsking && (judged.fence !== undefined || judged.rounds > 0)) void askStore();
       return false;
     },
     onError: async () => undefined,

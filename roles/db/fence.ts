@@ -15,7 +15,7 @@ export type Fence = 'killed' | 'reads';
 /** What the agent has seen. It counts rounds and not time, so that a suspended machine does not count its pause. */
 export interface FenceJudgement {
   readonly fence?: Fence;
-  /** The rounds in which commits waited and none was acknowledged, or the rounds since the kill. */
+  /** The rounds in which commits waited and neither an acker nor the store answered, or the rounds since the kill. */
   readonly rounds: number;
   /** The number of acknowledged commits in the last round. */
   readonly acknowledged?: number;
@@ -39,29 +39,28 @@ export interface Commits {
 }
 
 /**
- * Judges one round. `commits`: undefined if this node is not the primary, or if its server does not answer. `hasLink`: false
- * while the network cable is pulled. No reader can come then, so the server stays off.
+ * Judges one round. `commits`: undefined if this node is not the primary, or if its server does not answer. `storeAnswered`:
+ * since the last round. `hasLink`: false while the network cable is pulled. No reader can come then, so the server stays off.
  */
 export function judgeFence(
   before: FenceJudgement,
   commits: Commits | undefined,
-  storeAnswers: boolean,
+  storeAnswered: boolean,
   hasLink = true,
 ): FenceJudgement {
   if (before.fence !== undefined) {
     const rounds = hasLink ? before.rounds + 1 : 0;
-    return storeAnswers ? notFenced : { fence: rounds < readsAfterRounds ? 'killed' : 'reads', rounds };
+    return storeAnswered ? notFenced : { fence: rounds < readsAfterRounds ? 'killed' : 'reads', rounds };
   }
   if (commits === undefined) return notFenced;
   const { waiting, acknowledged } = commits;
-  const rounds = waiting > 0 && acknowledged === before.acknowledged ? before.rounds + 1 : 0;
-  return rounds >= killAfterRounds && !storeAnswers
-    ? { fence: 'killed', rounds: 0 }
-    : { rounds, acknowledged };
+  const isAlone = waiting > 0 && acknowledged === before.acknowledged && !storeAnswered;
+  const rounds = isAlone ? before.rounds + 1 : 0;
+  return rounds < killAfterRounds ? { rounds, acknowledged } : { fence: 'killed', rounds: 0 };
 }
 
 /** The fence that this node has published in `facts.details.db`. It ends as soon as the store answers. */
 export function fenceOf(view: View): Fence | undefined {
   const word = selfOf(view).facts?.details?.db?.['fence'];
-  return view.confirmed !== true && (word === 'killed' || word === 'reads') ? word : undefined;
+  return word === 'killed' || word === 'reads' ? word : undefined;
 }

@@ -75,7 +75,8 @@ export function serverSteps(view: View, settings: DbSettings, observed: Observed
  * a machine knew before it was switched off may be out of date. A fenced primary starts without the store, for reads.
  */
 function mayStart(view: View, observed: Observed): boolean {
-  if (view.confirmed !== true) return fenceOf(view) === 'reads';
+  const fence = fenceOf(view);
+  if (fence !== undefined || view.confirmed !== true) return fence === 'reads';
   const task = databaseTaskOf(view).kind;
   return task !== 'wait' && (task === 'primary' || ownOrigin(view, observed) !== undefined);
 }

@@ -24,6 +24,9 @@ interface Outcome {
 /** A failover takes seconds, so these faults are half as long as those of whole machines. */
 const msPerPlannedSecond = 500;
 
+/** With more, five replicas on two busy cores need minutes to catch up after each fault. */
+const rowsPerSecond = 50;
+
 /** Opens a cluster in which every machine has a database on a disk that a fault can fill. */
 export async function openDatabases(machines: number): Promise<DbCluster> {
   const stage = await DbCluster.open({ machines, prepare: useOwnDisk });
@@ -61,7 +64,7 @@ export async function runOnDatabases(options: {
 }
 
 /**
- * Plays one fault while an application writes 200 rows a second, and a probe tries to commit on every server. Throws if the
+ * Plays one fault while an application writes rows, and a probe tries to commit on every server. Throws if the
  * outcome is not the expected one, if the cluster does not heal, if an acknowledged row is missing, or if two servers
  * confirmed writes.
  */
@@ -75,7 +78,7 @@ export async function playFault(
   const before = (await databaseDecisionOn(stage.b1))?.primary;
   const isReplaced = async (): Promise<boolean> => (await databaseDecisionOn(stage.b1))?.primary !== before;
   const probe = stage.startProbe();
-  const writing = await stage.startWrites(scene.primary);
+  const writing = await stage.startWrites(scene.primary, rowsPerSecond);
   await fault.begin(scene);
   if (fault.endsApplication === true) writing.abandon();
   const lasts = pause(leastMs);

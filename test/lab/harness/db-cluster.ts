@@ -155,11 +155,11 @@ export class DbCluster {
   }
 
   /** Starts to write rows. Returns when this replica has those of one second. */
-  async startWrites(replica: LabMachine): Promise<SqlLoad> {
+  async startWrites(replica: LabMachine, perSecond = rowsPerSecond): Promise<SqlLoad> {
     this.#run += 1;
     const run = this.#run;
-    const load = await this.#start({ port: writesPort, perSecond: rowsPerSecond, writes: { run } });
-    await eventually('the replica has rows', async () => (await rowsOf(replica, run)).size > rowsPerSecond, {
+    const load = await this.#start({ port: writesPort, perSecond, writes: { run } });
+    await eventually('the replica has rows', async () => (await rowsOf(replica, run)).size > perSecond, {
       deadlineMs: settleMs,
     });
     return load;

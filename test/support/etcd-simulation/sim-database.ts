@@ -104,7 +104,8 @@ export class SimDatabase {
     const task = databaseTaskOf(view);
     if (task.kind === 'wait') return;
     if (this.runs && isReplaced(view, this.#state())) this.halt();
-    if (view.confirmed !== true && !this.runs && fenceOf(view) !== 'reads') return;
+    const fence = fenceOf(view);
+    if (!this.runs && (fence === undefined ? view.confirmed !== true : fence === 'killed')) return;
     if (task.kind === 'primary' && this.#origin === undefined)
       this.#files.put(originPath, `${view.cluster.id}\n`);
     const isUseless = this.runs && this.#isUseless(view);

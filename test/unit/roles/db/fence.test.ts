@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type Commits, type Fence, judgeFence, notFenced } from '../../../../roles/db/fence.ts';
 
-type Round = readonly [commits: Commits | undefined, storeAnswers: boolean, hasLink?: boolean];
+type Round = readonly [commits: Commits | undefined, storeAnswered: boolean, hasLink?: boolean];
 
 const times = (count: number, round: Round): Round[] => Array.from({ length: count }, () => round);
 const stuck: Commits = { waiting: 1, acknowledged: 7 };
@@ -12,7 +12,11 @@ describe('the fence of a primary', () => {
     { when: 'commits have waited for five rounds without the store', rounds: cutOff, is: 'killed' },
     { when: 'they have waited for four rounds', rounds: cutOff.slice(1), is: undefined },
     { when: 'the store answers', rounds: times(60, [stuck, true]), is: undefined },
-    { when: 'the store is lost later', rounds: [...times(60, [stuck, true]), [stuck, false]], is: 'killed' },
+    {
+      when: 'the store has answered once meanwhile',
+      rounds: [...cutOff.slice(1), [stuck, true], ...cutOff.slice(2)],
+      is: undefined,
+    },
     { when: 'no commit waits', rounds: times(60, [{ ...stuck, waiting: 0 }, false]), is: undefined },
     {
       when: 'commits always wait, but an acker answers',

@@ -138,7 +138,7 @@ it.each<{
 it.each([
   { fence: 'killed', server: 'writable', confirmed: false, does: ['kill mariadb.service'] },
   { fence: 'killed', server: 'off', confirmed: false, does: [] },
-  { fence: 'killed', server: 'off', confirmed: true, does: ['start mariadb.service'] },
+  { fence: 'killed', server: 'off', confirmed: true, does: [] },
   { fence: 'reads', server: 'off', confirmed: false, does: ['start mariadb.service'] },
   { fence: 'reads', server: 'read-only', confirmed: false, does: [] },
   { fence: 'reads', server: 'read-only', confirmed: true, does: ['writes-opened'] },
