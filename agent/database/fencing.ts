@@ -1,7 +1,7 @@
 import { networkInterfaces } from 'node:os';
 import * as z from 'zod';
 import type { DecisionSource } from '../../coordinator/store/source.ts';
-import { type Commits, fenceRoundMs, judgeFence, notFenced } from '../../roles/db/fence.ts';
+import { type Commits, fenceDetails, fenceRoundMs, judgeFence, notFenced } from '../../roles/db/fence.ts';
 import type { Details } from '../../roles/model/facts.ts';
 import type { Clock, Random, Sql } from '../../roles/model/ports.ts';
 import type { View } from '../../roles/model/view.ts';
@@ -49,7 +49,7 @@ export function startFencing(parts: FencingParts): Loop {
       const commits = isFenced ? undefined : await unlessAborted(signal, commitsOf(parts));
       judged = judgeFence(judged, commits, hasAnswered, !isFenced || hasLink(parts));
       hasAnswered = false;
-      parts.report(judged.fence === undefined ? {} : { fence: judged.fence });
+      parts.report(fenceDetails(judged));
       if (!isAsking && (judged.fence !== undefined || judged.rounds > 0)) void askStore();
       return false;
     },

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { hearsNoAcker } from '../../roles/db/fence.ts';
 import { primaryOn } from '../../roles/db/missing-writes.ts';
 import { isStrict } from '../../roles/db/settings.ts';
 import { type DatabaseDecision, type DatabaseView, failoverMark } from '../../roles/model/database.ts';
@@ -64,7 +65,7 @@ function keepAckers(view: View, snapshot: Snapshot, database: DatabaseView, now:
       (node) =>
         !isReachable(node) ||
         diskTrouble(node, 'db') !== undefined ||
-        (said?.['listeners'] === '0' && fails({ ...view, database }, node)),
+        (hearsNoAcker(primary) && fails({ ...view, database }, node)),
     );
   const kept = allGone ? [] : members;
   const more = carriers.filter((node) => !kept.includes(node) && follows(node));

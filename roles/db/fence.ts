@@ -1,4 +1,5 @@
-import { selfOf, type View } from '../model/view.ts';
+import type { Details } from '../model/facts.ts';
+import { type NodeView, selfOf, type View } from '../model/view.ts';
 
 /**
  * A primary that hears neither the store nor an acker may have been replaced. Its clients wait for acknowledgements, and
@@ -17,6 +18,8 @@ export interface FenceJudgement {
   readonly fence?: Fence;
   /** The rounds in which commits waited and neither an acker nor the store answered, or the rounds since the kill. */
   readonly rounds: number;
+  /** The rounds in which commits waited and no acker answered. */
+  readonly stalled?: number;
   /** The number of acknowledged commits in the last round. */
   readonly acknowledged?: number;
 }
@@ -54,9 +57,21 @@ export function judgeFence(
   }
   if (commits === undefined) return notFenced;
   const { waiting, acknowledged } = commits;
-  const isAlone = waiting > 0 && acknowledged === before.acknowledged && !storeAnswered;
-  const rounds = isAlone ? before.rounds + 1 : 0;
-  return rounds < killAfterRounds ? { rounds, acknowledged } : { fence: 'killed', rounds: 0 };
+  const stalled = waiting > 0 && acknowledged === before.acknowledged ? (before.stalled ?? 0) + 1 : 0;
+  const rounds = stalled > 0 && !storeAnswered ? before.rounds + 1 : 0;
+  return rounds < killAfterRounds ? { rounds, stalled, acknowledged } : { fence: 'killed', rounds: 0 };
+}
+
+/** What the other nodes must know, for `facts.details.db`. */
+export function fenceDetails({ fence, stalled = 0 }: FenceJudgement): Details {
+  if (fence !== undefined) return { fence };
+  return stalled < killAfterRounds ? {} : { stalled: 'yes' };
+}
+
+/** Whether a primary reports that its commits get no acknowledgement. A frozen replica stays connected, but sends none. */
+export function hearsNoAcker({ facts }: NodeView): boolean {
+  const { listeners, stalled } = facts?.details?.db ?? {};
+  return listeners === '0' || stalled === 'yes';
 }
 
 /** The fence that this node has published in `facts.details.db`. It ends as soon as the store answers. */

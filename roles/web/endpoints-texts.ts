@@ -29,8 +29,8 @@ const hardStopSeconds = 30;
  * While no server accepts writes, a client waits. HAProxy tries again after each pause, for 15 s in total. Then the client
  * gets an error. This limit does not depend on the agent.
  */
-const retryMs = 250;
-const retries = 60;
+const retryMs = 100;
+const retries = 150;
 
 /** The whole endpoints.cfg. */
 export function endpointsText({ maxConnections, threads, slots }: EndpointsInput): string {

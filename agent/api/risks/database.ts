@@ -2,6 +2,7 @@ import { strandedBy } from '../../../coordinator/decide/database-ackers.ts';
 import { whyNever } from '../../../coordinator/decide/keep-role.ts';
 import { whyNoSuccessor } from '../../../coordinator/decide/lost-primary.ts';
 import type { Risk } from '../../../coordinator/protocol/cluster.ts';
+import { hearsNoAcker } from '../../../roles/db/fence.ts';
 import { hasDiverged, latestReplica } from '../../../roles/db/missing-writes.ts';
 import { countIn } from '../../../roles/db/own-writes.ts';
 import { DbSettings, isStrict } from '../../../roles/db/settings.ts';
@@ -157,9 +158,9 @@ function fenced({ record: { name } }: NodeView): Risk {
 }
 
 /** Whether commits wait for ackers, and none of them works. */
-function waitsInVain({ nodes, database }: View, { facts }: NodeView): boolean {
+function waitsInVain({ nodes, database }: View, primary: NodeView): boolean {
   const ackers = nodes.filter(({ record }) => database?.ackers?.includes(record.id));
-  return ackers.length > 0 && (ackers.every(isGone) || facts?.details?.db?.['listeners'] === '0');
+  return ackers.length > 0 && (ackers.every(isGone) || hearsNoAcker(primary));
 }
 
 function waiting(view: View): Risk {

@@ -1,6 +1,12 @@
 import { LocalServer } from '../../../agent/database/local-server.ts';
 import { Gate } from '../../../agent/reconcile/sql-gate.ts';
-import { type FenceJudgement, fenceOf, judgeFence, notFenced } from '../../../roles/db/fence.ts';
+import {
+  type FenceJudgement,
+  fenceDetails,
+  fenceOf,
+  judgeFence,
+  notFenced,
+} from '../../../roles/db/fence.ts';
 import { isDiverged, isHopeless } from '../../../roles/db/follow.ts';
 import { details } from '../../../roles/db/health.ts';
 import { primaryOn, stoppedAt } from '../../../roles/db/missing-writes.ts';
@@ -96,7 +102,7 @@ export class SimDatabase {
   fence(view: View): Details {
     const commits = { waiting: this.#waiting.length, acknowledged: this.#acknowledged };
     this.#judged = judgeFence(this.#judged, this.readOnly ? undefined : commits, view.confirmed === true);
-    return this.#judged.fence === undefined ? {} : { fence: this.#judged.fence };
+    return fenceDetails(this.#judged);
   }
 
   /** One cycle of the role. `donor`: the server of the primary, if it answers. */

@@ -154,6 +154,12 @@ describe('the ackers', () => {
       are: [],
     },
     {
+      when: 'the server of the only acker is frozen, so it is still connected',
+      nodes: [{ says: { serves: 'primary', listeners: '1', stalled: 'yes' } }, failing],
+      ackers: [b2],
+      are: [],
+    },
+    {
       when: 'the only acker has stopped, and the primary has not compared their writes yet',
       nodes: [{ says: { serves: 'primary', listeners: '0' } }, stopped],
       ackers: [b2],

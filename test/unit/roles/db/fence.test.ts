@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type Commits, type Fence, judgeFence, notFenced } from '../../../../roles/db/fence.ts';
+import { type Commits, type Fence, fenceDetails, judgeFence, notFenced } from '../../../../roles/db/fence.ts';
 
 type Round = readonly [commits: Commits | undefined, storeAnswered: boolean, hasLink?: boolean];
 
@@ -49,3 +49,17 @@ describe('the fence of a primary', () => {
     expect(judged.fence).toBe(is);
   });
 });
+
+it.each([
+  { count: 5, details: {} },
+  { count: 6, details: { stalled: 'yes' } },
+])(
+  'after $count rounds with the store but without an acker, the primary reports $details',
+  ({ count, details }) => {
+    const judged = times(count, [stuck, true]).reduce(
+      (before, round) => judgeFence(before, ...round),
+      notFenced,
+    );
+    expect(fenceDetails(judged)).toEqual(details);
+  },
+);
