@@ -7,6 +7,7 @@ import { MusterError } from '../../roles/model/errors.ts';
 import type { View } from '../../roles/model/view.ts';
 import type { BackupsHandle } from '../api/agent-handle.ts';
 import { dumpRestored } from '../host/restored-server.ts';
+import { systemSql } from '../host/sql.ts';
 import type { Backups } from './backups.ts';
 import { beginLoad } from './replace.ts';
 
@@ -50,10 +51,10 @@ export function backupHandle({ signal, backups, source, view }: BackupHandlePart
     load: (database, from) => {
       const now = view();
       const donor = now?.nodes.find(({ record }) => record.id === from)?.record;
-      if (donor === undefined || now?.database?.primary !== now?.self)
+      if (now === undefined || donor === undefined || now.database?.primary !== now.self)
         throw notForYou('only the database primary replaces databases, and only by those of another node');
       const path = `/v1/backups/restored/${database}`;
-      beginLoad({ signal, loads: backups.loads }, database, async () => {
+      beginLoad({ signal, sql: systemSql, loads: backups.loads }, now, database, async () => {
         const { status, stream } = await source.peers.open(donor, path, signal);
         if (status === 200) return stream;
         stream.destroy();

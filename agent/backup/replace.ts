@@ -1,15 +1,20 @@
+import { DumpTranslator, translated } from '../../coordinator/cli/db/import/dump-translator.ts';
 import { BackupTask } from '../../coordinator/protocol/backups.ts';
 import { reportedError } from '../../coordinator/protocol/cluster.ts';
 import type { PeerApi } from '../../coordinator/protocol/peer-client.ts';
+import { emptyDatabase, setPasswords } from '../../roles/db/statements-databases.ts';
+import { hashesOf } from '../../roles/model/app-database.ts';
 import { MusterError } from '../../roles/model/errors.ts';
-import type { Clock } from '../../roles/model/ports.ts';
+import type { Clock, Sql } from '../../roles/model/ports.ts';
 import type { View } from '../../roles/model/view.ts';
 import { dropRestored, dumpRestored, hasRestored, loadStatements } from '../host/restored-server.ts';
+import { hashOf, newPassword } from '../identity/database-password.ts';
 import type { TaskSlot } from './task-slot.ts';
 
 export interface ReplaceParts {
   readonly clock: Clock;
   readonly signal: AbortSignal;
+  readonly sql: Sql;
   readonly source: { readonly peers: Pick<PeerApi, 'ask'> };
   /** The replacements in the server of this node. */
   readonly loads: TaskSlot;
@@ -17,15 +22,41 @@ export interface ReplaceParts {
 
 const pollMs = 1_000;
 
-/** Loads a restored database into the live server here, which is the primary. Throws `not-allowed` if one is loaded. */
+/** Dropping a large database takes minutes. */
+const dropMs = 3_600_000;
+
+/**
+ * Loads a restored database into the live server here, which is the primary. Throws `not-allowed` if one is loaded, and
+ * `not-found` if the cluster has no such database.
+ *
+ * A dump contains procedures as the application wrote them, and these can hide further statements. So it is loaded with the
+ * account of the application. The primary does not know its password. It adds another one, which the next cycle of the
+ * role removes.
+ */
 export function beginLoad(
-  { loads, signal }: Pick<ReplaceParts, 'loads' | 'signal'>,
+  { loads, signal, sql }: Pick<ReplaceParts, 'loads' | 'signal' | 'sql'>,
+  { databases = [] }: Pick<View, 'databases'>,
   database: string,
   source: () => Promise<AsyncIterable<Uint8Array>>,
 ): void {
+  const decided = databases.find(({ name, dropped }) => name === database && dropped !== true);
+  if (decided === undefined) throw notCreated(database);
   void loads.run(`the replacement of ${database}`, async () => {
-    await loadStatements(await source(), signal);
+    const [dump, password] = [await source(), newPassword()];
+    await sql.run(
+      [...emptyDatabase(database), ...setPasswords(database, [...hashesOf(decided), hashOf(password)])],
+      dropMs,
+    );
+    await loadStatements({ database, password }, translated(dump, new DumpTranslator()), signal);
     return `the database ${database} was replaced`;
+  });
+}
+
+function notCreated(database: string): MusterError {
+  return new MusterError('not-found', {
+    what: `the database ${database} was not replaced`,
+    why: 'it was dropped, and so was its account',
+    next: `muster db create ${database}; then run the same command again`,
   });
 }
 
@@ -40,7 +71,7 @@ export async function replaceDatabase(parts: ReplaceParts, view: View, database:
   if (primary === undefined) throw notRestored(database, 'there is no database primary that could take it');
   const ask = async (body?: string): Promise<BackupTask | undefined> => {
     if (primary.id === view.self) {
-      if (body !== undefined) beginLoad(parts, database, async () => dumpRestored(database, signal));
+      if (body !== undefined) beginLoad(parts, view, database, async () => dumpRestored(database, signal));
       return loads.last();
     }
     const request = body === undefined ? { method: 'GET' as const } : { method: 'POST' as const, body };

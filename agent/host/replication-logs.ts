@@ -31,6 +31,8 @@ interface LoggedTransaction {
   readonly gtid: string;
   /** In bytes, from the beginning of the file. */
   readonly offset: number;
+  /** When it was committed, in seconds since 1970. */
+  readonly seconds: number;
   /** Whether it only changed rows in muster's own tables, as the heartbeats of the primary do. */
   readonly isInternal: boolean;
 }
@@ -54,7 +56,7 @@ export async function* transactionsIn(path: string): AsyncGenerator<LoggedTransa
       databases.add(event.subarray(databaseAt).equals(ownDatabase) ? 'own' : 'other');
     if (event[typeAt] !== gtidType) continue;
     yield* finished();
-    [last, databases] = [{ gtid: gtidOf(event), offset }, new Set()];
+    [last, databases] = [{ gtid: gtidOf(event), offset, seconds: event.readUInt32LE(0) }, new Set()];
   }
   yield* finished();
 }

@@ -1,6 +1,7 @@
-import { chmod, readdir, readFile, rename, rm, stat, truncate } from 'node:fs/promises';
+import { chmod, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { dataDirectory } from '../../roles/db/service.ts';
+import { applyFrom } from '../../roles/db/relay-log.ts';
+import { dataDirectory, sqlSocket } from '../../roles/db/service.ts';
 import { MusterError } from '../../roles/model/errors.ts';
 import { paths } from '../../roles/model/paths.ts';
 import { completeClone, positionIn, prepareFolder, settleClone, unpackBackup, workFolder } from './backup.ts';
@@ -8,6 +9,7 @@ import { startLogged } from './commands.ts';
 import { requireCopySpace } from './copy-space.ts';
 import { programOptions } from './environment.ts';
 import { removeTree } from './remove-tree.ts';
+import { prepareReplay } from './replay-logs.ts';
 import { prepareLog } from './services/service-log.ts';
 import { background, feed, runLong, streamOf } from './streams.ts';
 
@@ -16,6 +18,7 @@ export const restoreFolder = join(dataDirectory, '.muster-restore');
 /** The binary logs are restored here, below their former path. */
 export const restoredLogs = join(restoreFolder, 'logs');
 export const restoredSocket = join(restoreFolder, 'server.sock');
+const relayFolder = join(restoredLogs, dataDirectory);
 const data = join(restoreFolder, 'data');
 const serverLog = `${paths.log}/restored-database.log`;
 
@@ -28,7 +31,8 @@ const startTries = 60;
 /** MariaDB accepts no larger row. */
 const largestPacket = '--max-allowed-packet=1G';
 
-const utc = { TZ: 'UTC' };
+/** A replica skips transactions with its own number. No node has this one: see roles/db/server-id.ts. */
+const serverId = 4_096;
 
 /** What a restored copy contains: everything up to a transaction, which was the last one at a moment. */
 export interface RestoredCopy {
@@ -76,6 +80,8 @@ export async function startRestored(signal: AbortSignal): Promise<void> {
     '--user=mysql',
     '--skip-networking',
     '--event-scheduler=OFF',
+    `--server-id=${serverId}`,
+    `--relay-log=${relayFolder}/binlog`,
     largestPacket,
   ];
   const server = startLogged([...background, 'mariadbd', ...words, ...files], serverLog, programOptions());
@@ -86,8 +92,9 @@ export async function startRestored(signal: AbortSignal): Promise<void> {
 }
 
 /**
- * Repeats the transactions after a position, up to a moment. `end`: the name and the length of the last log, as in
- * `binlog.000012:4711`. After it, the log may end within a transaction.
+ * Repeats the transactions after a position, up to a moment: see `prepareReplay`. The server reads the logs itself, as a
+ * replica does. With `mariadb-binlog | mariadb`, an application could hide statements for root in a comment of its
+ * procedure, because client and server do not agree where a comment ends. Throws `command-failed`.
  */
 export async function applyLogs(
   position: string,
@@ -95,16 +102,26 @@ export async function applyLogs(
   to: Date,
   signal: AbortSignal,
 ): Promise<void> {
-  const folder = join(restoredLogs, dataDirectory);
-  const [last = '', length = '0'] = (end ?? '').split(':');
-  const names = (await readdir(folder)).filter((name) => /^binlog\.\d+$/.test(name) && name <= last).sort();
-  if (names.includes(last)) await truncate(join(folder, last), Number(length));
-  const until = to.toISOString().slice(0, 19).replace('T', ' ');
-  const words = [`--start-position=${position}`, `--stop-datetime=${until}`];
-  const options = { signal, environment: utc };
-  const log = streamOf(['mariadb-binlog', ...words, ...names.map((name) => join(folder, name))], options);
-  await feed(['mariadb', ...client, '--binary-mode', largestPacket], log, options);
+  const replay = await prepareReplay(relayFolder, position, end, to);
+  if (replay !== undefined) {
+    const run = (...statements: readonly string[]): Promise<string> =>
+      runLong(['mariadb', ...client, '--vertical', '-e', statements.join('; ')], { signal });
+    await runLong(['chown', '-R', 'mysql:mysql', restoredLogs], { signal });
+    await run(...applyFrom(replay, true));
+    const look = [`SELECT MASTER_GTID_WAIT('${replay.lastGtid}', 2) AS waits`, 'SHOW SLAVE STATUS'];
+    for (let said = await run(...look); !/^waits: 0$/m.test(said); said = await run(...look))
+      if (!/Slave_SQL_Running: Yes$/m.test(said)) throw notApplied(said);
+    await run('STOP SLAVE', 'RESET SLAVE ALL');
+  }
   await rm(restoredLogs, { recursive: true, force: true });
+}
+
+function notApplied(status: string): MusterError {
+  return new MusterError('command-failed', {
+    what: 'the restored server could not repeat the binary logs',
+    why: /Last_SQL_Error: (.*)/.exec(status)?.[1] ?? 'it has stopped',
+    next: `less ${serverLog}`,
+  });
 }
 
 /** Reads every table and index of the restored copy. Throws `command-failed` for a damaged one. */
@@ -119,10 +136,10 @@ export async function checkRestored(signal: AbortSignal): Promise<void> {
   });
 }
 
-/** One database of the restored copy as SQL statements. They replace the database of this name. */
+/** One database of the restored copy as SQL statements. */
 export function dumpRestored(database: string, signal: AbortSignal): AsyncIterable<Uint8Array> {
   const whole = ['--single-transaction', '--routines', '--triggers', '--events', '--hex-blob', largestPacket];
-  const words = [...client, ...whole, '--add-drop-database', '--databases', database];
+  const words = [...client, ...whole, '--', database];
   return streamOf(['mariadb-dump', ...words], { signal });
 }
 
@@ -134,9 +151,15 @@ export async function hasRestored(database: string, signal: AbortSignal): Promis
   return listed.split('\n').includes(database);
 }
 
-/** Runs SQL statements in the live server of this machine. */
-export async function loadStatements(source: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
-  await feed(['mariadb', '--binary-mode', largestPacket], source, { signal });
+/** Runs SQL statements in a database of the live server here, with the account of this database. */
+export async function loadStatements(
+  { database, password }: { readonly database: string; readonly password: string },
+  source: AsyncIterable<Uint8Array>,
+  signal: AbortSignal,
+): Promise<void> {
+  const account = ['--no-defaults', `--socket=${sqlSocket}`, `--user=${database}`, `--database=${database}`];
+  const words = [...account, '--binary-mode', '--local-infile=0', largestPacket];
+  await feed(['mariadb', ...words], source, { signal, environment: { MYSQL_PWD: password } });
 }
 
 /**

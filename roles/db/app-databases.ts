@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { databaseRevision, type NamedDatabase } from '../model/app-database.ts';
+import { databaseRevision, hashesOf, type NamedDatabase } from '../model/app-database.ts';
 import type { Observed, Question } from '../model/observed.ts';
 import type { SqlStep } from '../model/step.ts';
 import type { View } from '../model/view.ts';
@@ -68,20 +68,17 @@ function statementsFor(database: NamedDatabase, rows: Rows): readonly string[] {
   if (database.dropped === true) {
     return schema === undefined && account === undefined ? [] : dropDatabase(name);
   }
-  const hashes = [
-    database.passwordHash,
-    ...(database.former === undefined ? [] : [database.former.passwordHash]),
-  ];
+  const hashes = hashesOf(database);
   return [
     ...(schema === undefined ? [createDatabase(name)] : []),
-    ...(account !== undefined && hashesOf(account.detail).join() === hashes.join()
+    ...(account !== undefined && hashesIn(account.detail).join() === hashes.join()
       ? []
       : setPasswords(name, hashes)),
     ...(found('grant', name) === undefined ? [grantDatabase(name)] : []),
   ];
 }
 
-function hashesOf(priv: string): readonly string[] {
+function hashesIn(priv: string): readonly string[] {
   const account = Account.safeParse(JSON.parse(priv)).data;
   const ways = account === undefined ? [] : [account, ...(account.auth_or ?? [])];
   return ways.flatMap(({ authentication_string: hash }) => (hash === undefined ? [] : [hash]));

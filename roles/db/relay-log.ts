@@ -49,12 +49,14 @@ export interface RelayPlace {
 /**
  * Applies the relay log from this place on. One thread does it: if the last event is incomplete, parallel threads drop
  * complete transactions before it. MariaDB crashes here without the name of a binary log, but does not read that log.
+ * `isFirst`: the server has never followed another one. It needs the name of a source then, and does not connect to it.
  */
-export function applyFrom({ file, offset }: RelayPlace): readonly string[] {
+export function applyFrom({ file, offset }: RelayPlace, isFirst = false): readonly string[] {
+  const source = isFirst ? ", MASTER_HOST = 'none'" : '';
   return [
     "SET GLOBAL slave_parallel_mode = 'none'",
     "CHANGE MASTER TO MASTER_USE_GTID = no, MASTER_LOG_FILE = 'binlog.000001', MASTER_LOG_POS = 4, " +
-      `RELAY_LOG_FILE = '${file}', RELAY_LOG_POS = ${offset}`,
+      `RELAY_LOG_FILE = '${file}', RELAY_LOG_POS = ${offset}${source}`,
     'START SLAVE SQL_THREAD',
   ];
 }

@@ -9,6 +9,11 @@ export function createDatabase(name: DatabaseName): string {
   return `CREATE DATABASE IF NOT EXISTS \`${DatabaseName.parse(name)}\` ${characters}`;
 }
 
+/** Deletes all that a database contains. Its account keeps its rights. */
+export function emptyDatabase(name: DatabaseName): readonly string[] {
+  return [`DROP DATABASE IF EXISTS \`${DatabaseName.parse(name)}\``, createDatabase(name)];
+}
+
 /** Sets the passwords of the account, by their hashes. Each of them is valid. */
 export function setPasswords(name: DatabaseName, hashes: readonly string[]): readonly string[] {
   const account = accountOf(name);

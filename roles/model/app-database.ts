@@ -52,3 +52,8 @@ export function databaseRevision(database: NamedDatabase): string {
 export function databaseSecret(name: DatabaseName): string {
   return `db-${name}`;
 }
+
+/** The hashes of the passwords that are valid now. */
+export function hashesOf({ passwordHash, former }: NamedDatabase): readonly string[] {
+  return [passwordHash, ...(former === undefined ? [] : [former.passwordHash])];
+}

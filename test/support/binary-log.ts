@@ -2,6 +2,8 @@
 export interface LogEvent {
   readonly server: number;
   readonly sequence: number;
+  /** When it was committed. */
+  readonly seconds?: number;
   /** The database whose rows it changes. Default: `shop`. */
   readonly database?: string;
 }
@@ -19,10 +21,12 @@ function eventOf(type: number, server: number, body: Buffer, length = 19 + body.
 }
 
 /** The first event of a transaction. It has 42 bytes, as in MariaDB 10.11. */
-export function beginOf({ server, sequence }: LogEvent): Buffer {
+export function beginOf({ server, sequence, seconds = 0 }: LogEvent): Buffer {
   const body = Buffer.alloc(23);
   body.writeBigUInt64LE(BigInt(sequence));
-  return eventOf(gtidType, server, body);
+  const event = eventOf(gtidType, server, body);
+  event.writeUInt32LE(seconds);
+  return event;
 }
 
 /** An event with this many bytes of changed rows. */

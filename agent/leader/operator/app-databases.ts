@@ -1,4 +1,3 @@
-import { createHash, randomBytes } from 'node:crypto';
 import { createDatabase, rotatePassword } from '../../../coordinator/decide/app-databases.ts';
 import type { Change } from '../../../coordinator/decide/change.ts';
 import { decode } from '../../../coordinator/store/codec.ts';
@@ -6,10 +5,8 @@ import { combined, ifUnchanged } from '../../../coordinator/store/compare-and-sw
 import { keyOf } from '../../../coordinator/store/keys.ts';
 import { type DatabaseName, databaseSecret } from '../../../roles/model/app-database.ts';
 import type { Snapshot } from '../../../roles/model/ports.ts';
+import { hashOf, newPassword } from '../../identity/database-password.ts';
 import { secretChange } from '../../identity/secrets/put.ts';
-
-/** 192 bits. The stored hash of such a password can be public. */
-const passwordBytes = 24;
 
 /**
  * Creates a database with its own account and password, in one transaction. The web nodes get the sealed password.
@@ -43,17 +40,4 @@ export function rotationChange(snapshot: Snapshot, name: DatabaseName, now: Date
 function withSecret(snapshot: Snapshot, change: Change, name: DatabaseName, password: string): Change {
   const secret = secretChange(snapshot, databaseSecret(name), { name, user: name, password });
   return { ...change, transaction: combined([change.transaction, secret]) };
-}
-
-function newPassword(): string {
-  return randomBytes(passwordBytes).toString('base64url');
-}
-
-/**
- * Returns the hash in the format of mysql_native_password: the SHA-1 of the SHA-1 of the password. It cannot be used
- * to sign in.
- */
-function hashOf(password: string): string {
-  const sha1 = (data: string | Buffer): Buffer => createHash('sha1').update(data).digest();
-  return `*${sha1(sha1(password)).toString('hex').toUpperCase()}`;
 }

@@ -127,3 +127,13 @@ export class DumpTranslator {
 function decoded(bytes: string): string {
   return Buffer.from(bytes, 'latin1').toString();
 }
+
+/** Translates a dump while it is read. */
+export async function* translated(
+  source: AsyncIterable<Uint8Array>,
+  translator: DumpTranslator,
+): AsyncGenerator<Buffer> {
+  for await (const chunk of source)
+    yield translator.push(Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length));
+  yield translator.end();
+}

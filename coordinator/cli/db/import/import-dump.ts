@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import { MusterError, messageOf } from '../../../../roles/model/errors.ts';
 import type { DumpProgress, ImportedDump, SqlPlace } from '../../context.ts';
 import { longStatements, requireStarted, sqlProgram, withOptions } from '../sql-client.ts';
-import { DumpTranslator } from './dump-translator.ts';
+import { DumpTranslator, translated } from './dump-translator.ts';
 import { type Bytes, unpacked } from './unpacked.ts';
 
 const progressEveryMs = 1_000;
@@ -58,17 +58,17 @@ export async function importFrom(
   const timer = setInterval(() => onProgress({ bytes, ...size }), progressEveryMs);
   try {
     const error = await withOptions(place, (option) =>
-      execute([option, ...clientWords, place.database], input, translated(counted(), translator), signal),
+      execute(
+        [option, ...clientWords, place.database],
+        input,
+        translated(unpacked(counted()), translator),
+        signal,
+      ),
     );
     return { bytes, changes: translator.changes, ...(error === undefined ? {} : { error }) };
   } finally {
     clearInterval(timer);
   }
-}
-
-async function* translated(source: Bytes, translator: DumpTranslator): Bytes {
-  for await (const chunk of unpacked(source)) yield translator.push(chunk);
-  yield translator.end();
 }
 
 /** Returns the error of the client if a statement failed. `input`: what `statements` reads. */

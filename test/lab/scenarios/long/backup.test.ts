@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { BackupsReport } from '../../../../coordinator/protocol/backups.ts';
 import { install, statusOf, waitUntilHealthy } from '../../harness/cluster.ts';
 import { createLedger, settleMs } from '../../harness/db-cluster.ts';
-import { queryServer, rowsOf } from '../../harness/db-servers.ts';
+import { openServer, queryServer, rowsOf } from '../../harness/db-servers.ts';
 import { writesPort } from '../../harness/endpoints.ts';
 import { printFigure } from '../../harness/figure.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
@@ -64,6 +64,10 @@ describe('backups', () => {
 
   test('restore a database to a point in time, row by row, after another node has become the primary', async () => {
     await muster(b1, 'db', 'switchover', 'b2');
+    await queryServer(
+      b2,
+      'CREATE TRIGGER shop.kept BEFORE UPDATE ON shop.ledger FOR EACH ROW SET NEW.n = NEW.n',
+    );
     const writing = await startSqlLoad(b1, {
       ...account,
       port: writesPort,
@@ -89,6 +93,36 @@ describe('backups', () => {
     await muster(b1, 'db', 'restore', 'shop', '--replace', '--yes');
     const [live] = await queryServer<{ found: string }>(b2, rowsBefore('2100-01-01'));
     expect(live?.found).toBe(expected?.found);
+    expect(await queryServer(b2, 'SHOW TRIGGERS FROM shop')).toMatchObject([{ Definer: 'shop@%' }]);
+  });
+
+  test('execute no statement that an application has hidden in a procedure', async () => {
+    const hidden = (delimiter: string): string =>
+      `SELECT 1 --\x01${delimiter} CREATE DATABASE taken ${delimiter} SELECT 1\n + 1`;
+    const connection = await openServer(b2, account);
+    await connection.query(`CREATE PROCEDURE for_the_logs() ${hidden('/*!*/;')}`);
+    await connection.query(`CREATE PROCEDURE for_the_dump() ${hidden(';;')}`);
+    const [[{ moment }]] = (await connection.query(
+      'SELECT SLEEP(1), UNIX_TIMESTAMP(SYSDATE()) AS moment',
+    )) as unknown as [[{ moment: number }]];
+    connection.destroy();
+    await muster(
+      b1,
+      'db',
+      'restore',
+      'shop',
+      '--to',
+      new Date(moment * 1_000).toISOString().replace('.000', ''),
+    );
+    const asked = "SELECT schema_name FROM information_schema.SCHEMATA WHERE schema_name = 'taken'";
+    const both = `${asked} UNION SELECT name FROM mysql.proc WHERE db = 'shop' ORDER BY 1`;
+    const beside = await b1.exec(['mariadb', `--socket=${socket}`, '-N', '-e', both]);
+    expect(beside.stdout).toBe('for_the_dump\nfor_the_logs\n');
+    const replaced = await b1.exec(['muster', 'db', 'restore', 'shop', '--replace', '--yes'], {
+      reject: false,
+    });
+    expect(replaced.stderr).toContain('Access denied');
+    expect(await queryServer(b2, asked)).toEqual([]);
   });
 
   test('are restored and checked by muster backup verify', async () => {
