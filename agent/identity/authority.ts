@@ -1,3 +1,4 @@
+import { authoritySecret } from '../../coordinator/decide/rotate-authority.ts';
 import type { DecisionSet } from '../../coordinator/store/codec.ts';
 import { MusterError } from '../../roles/model/errors.ts';
 import { paths } from '../../roles/model/paths.ts';
@@ -7,9 +8,6 @@ import { readIdentity } from './node-files.ts';
 import { openSealed } from './sealed.ts';
 import { authorityKeysOf, authoritySigningKey } from './signatures.ts';
 import { certificatesIn, isKeyOf, signingCertificate } from './trusted-authorities.ts';
-
-/** The name of the secret among the decisions that holds the sealed key of the authority: `secrets/authority`. */
-export const authoritySecret = 'authority';
 
 export interface AuthorityParts {
   readonly files: Files;

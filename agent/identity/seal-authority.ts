@@ -1,10 +1,9 @@
-import { nextAuthoritySecret } from '../../coordinator/decide/rotate-authority.ts';
+import { authoritySecret, nextAuthoritySecret } from '../../coordinator/decide/rotate-authority.ts';
 import { type DecisionSet, decode, encode } from '../../coordinator/store/codec.ts';
 import { ifUnchanged } from '../../coordinator/store/compare-and-swap.ts';
 import { decisionsPrefix, keyOf } from '../../coordinator/store/keys.ts';
 import type { NodeId } from '../../roles/model/node.ts';
 import type { Decisions } from '../../roles/model/ports.ts';
-import { authoritySecret } from './authority.ts';
 import { requireCluster } from './cluster-of.ts';
 import { isSealedTo, type Recipient, sealTo } from './sealed.ts';
 import { isKeyOf } from './trusted-authorities.ts';

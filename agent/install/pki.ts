@@ -1,9 +1,10 @@
+import { authoritySecret } from '../../coordinator/decide/rotate-authority.ts';
 import { decode } from '../../coordinator/store/codec.ts';
 import { loadSnapshot } from '../../coordinator/store/snapshot-file.ts';
 import { paths } from '../../roles/model/paths.ts';
 import type { Clock, Files } from '../../roles/model/ports.ts';
 import { type Authority, createAuthority, issueCertificate } from '../host/certificates.ts';
-import { authoritySecret, openKey } from '../identity/authority.ts';
+import { openKey } from '../identity/authority.ts';
 import type { NodeConfig } from '../identity/node-files.ts';
 
 interface Parts {

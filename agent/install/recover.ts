@@ -1,5 +1,6 @@
 import type { RecoverOptions } from '../../coordinator/cli/context.ts';
 import { type NodeAnswer, namesAll, silentVoters } from '../../coordinator/decide/recovery.ts';
+import { authoritySecret } from '../../coordinator/decide/rotate-authority.ts';
 import { type DecisionSet, decode } from '../../coordinator/store/codec.ts';
 import { forNewStore } from '../../coordinator/store/seed.ts';
 import { loadSnapshot, saveSnapshot } from '../../coordinator/store/snapshot-file.ts';
@@ -11,7 +12,7 @@ import { formerMember, memberFolder } from '../../roles/node/service.ts';
 import { voterRecords } from '../../roles/node/standing.ts';
 import { runOrThrow } from '../host/commands.ts';
 import { openManifest } from '../host/manifest.ts';
-import { authoritySecret, readAuthorityKey } from '../identity/authority.ts';
+import { readAuthorityKey } from '../identity/authority.ts';
 import { requireNodeConfig } from '../identity/node-files.ts';
 import { copyDoubt } from '../identity/signed-copy.ts';
 import { askStatus, awaitStatus, newestEvent } from './agent-answers.ts';

@@ -1,8 +1,8 @@
-import { nextAuthoritySecret } from '../../coordinator/decide/rotate-authority.ts';
+import { authoritySecret, nextAuthoritySecret } from '../../coordinator/decide/rotate-authority.ts';
 import type { DecisionSource } from '../../coordinator/store/source.ts';
 import type { Decisions, Files } from '../../roles/model/ports.ts';
 import { voterRecords } from '../../roles/node/standing.ts';
-import { authoritySecret, openKey, readAuthorityKey } from '../identity/authority.ts';
+import { openKey, readAuthorityKey } from '../identity/authority.ts';
 import { authorityHolders, sealAuthority } from '../identity/seal-authority.ts';
 import { isSealedTo } from '../identity/sealed.ts';
 

@@ -1,5 +1,9 @@
 import { type KeyObject, X509Certificate } from 'node:crypto';
-import { nextAuthoritySecret, nextRotationStep } from '../../coordinator/decide/rotate-authority.ts';
+import {
+  authoritySecret,
+  nextAuthoritySecret,
+  nextRotationStep,
+} from '../../coordinator/decide/rotate-authority.ts';
 import { type DecisionSet, decode, encode } from '../../coordinator/store/codec.ts';
 import { ifUnchanged } from '../../coordinator/store/compare-and-swap.ts';
 import { admissionsKey, keyOf } from '../../coordinator/store/keys.ts';
@@ -10,7 +14,7 @@ import { paths } from '../../roles/model/paths.ts';
 import type { Clock, Decisions, Files } from '../../roles/model/ports.ts';
 import type { View } from '../../roles/model/view.ts';
 import { voterRecords } from '../../roles/node/standing.ts';
-import { authoritySecret, openAuthority, openKey } from '../identity/authority.ts';
+import { openAuthority, openKey } from '../identity/authority.ts';
 import { requireCluster } from '../identity/cluster-of.ts';
 import { pinOf } from '../identity/pin.ts';
 import { memberKeys } from '../identity/prove-rotations.ts';
@@ -62,7 +66,7 @@ export async function rotateAuthority(parts: RotateParts): Promise<void> {
 
 const sentences: Readonly<Record<AuthorityRotation['stage'], string>> = {
   trusted:
-    'the certificate authority of the cluster is replaced, because a removed node may still have its key',
+    'the certificate authority of the cluster is replaced, because a removed node or a former operator may still have its key',
   'in-use':
     'the new certificate authority signs all certificates; the former one is accepted until each node has one',
   complete: 'the former certificate authority is no longer accepted',

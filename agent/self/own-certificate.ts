@@ -1,3 +1,4 @@
+import { authoritySecret } from '../../coordinator/decide/rotate-authority.ts';
 import type { PeerAnswer, PeerApi, PeerRequest } from '../../coordinator/protocol/peer-client.ts';
 import { passOn } from '../../coordinator/store/pass-on.ts';
 import type { DecisionSource } from '../../coordinator/store/source.ts';
@@ -14,7 +15,7 @@ import { paths } from '../../roles/model/paths.ts';
 import type { Clock, Files } from '../../roles/model/ports.ts';
 import type { OpenApi } from '../api/sockets.ts';
 import { renewalDue } from '../host/certificate-end.ts';
-import { authoritySecret, openKey } from '../identity/authority.ts';
+import { openKey } from '../identity/authority.ts';
 import { type NodeConfig, readIdentity } from '../identity/node-files.ts';
 import { signRotation } from '../identity/prove-rotations.ts';
 import { isIssuedBy, isKeyOf, signingCertificate, trustedAfter } from '../identity/trusted-authorities.ts';

@@ -69,7 +69,7 @@ export function removeOperator(view: View, snapshot: Snapshot, node: NodeView, n
       ...(open.length > 0 ? ['all join tokens are revoked, because root there may know them'] : []),
       ...(votes
         ? [`${name} keeps its vote and the keys of the cluster until another node can replace it`]
-        : []),
+        : ['the certificate authority is replaced within minutes, because root there may have its key']),
     ],
   };
 }

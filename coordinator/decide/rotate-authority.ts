@@ -7,6 +7,9 @@ import type { Decided } from '../../roles/model/decisions.ts';
 import type { NodeView, View } from '../../roles/model/view.ts';
 import { present } from './choose-nodes.ts';
 
+/** The name of the secret that holds the key of the authority. */
+export const authoritySecret = 'authority';
+
 /** The name of the secret that holds the key of the next authority until it is in use. */
 export const nextAuthoritySecret = 'authority-next';
 
@@ -18,19 +21,29 @@ export type RotationStep =
 
 /**
  * Starts a rotation after each removal of a node, and continues it when all living nodes have carried out the present
- * stage. Every removal counts: no record says which nodes have had the key.
+ * stage. Every removal counts: no record says which nodes have had the key. So does `muster operator rm`, as soon as the node
+ * would not get the new key.
  */
 export function nextRotationStep(
   view: View,
-  { rotations, tombstones, secrets }: Pick<Decided, 'rotations' | 'tombstones' | 'secrets'>,
+  {
+    rotations,
+    tombstones,
+    secrets,
+    formerOperators,
+  }: Pick<Decided, 'rotations' | 'tombstones' | 'secrets' | 'formerOperators'>,
 ): RotationStep | undefined {
   const last = rotations.at(-1);
   if (last === undefined || last.stage === 'complete' || isKeyLost(view, last, secrets)) {
     const earlier = rotations.filter(({ stage }) => stage !== 'trusted');
+    const distrusted = [
+      ...Object.entries(formerOperators)
+        .filter(([node]) => !(node in (secrets[authoritySecret] ?? {})) && !(node in tombstones))
+        .map(([node, { since }]) => [node, since] as const),
+      ...Object.values(tombstones).map(({ tombstone }) => [tombstone.nodeId, tombstone.at] as const),
+    ];
     const removed = Object.fromEntries(
-      Object.values(tombstones)
-        .map(({ tombstone }) => [tombstone.nodeId, tombstone.at] as const)
-        .filter(([node, at]) => !earlier.some((rotation) => rotation.removed[node] === at)),
+      distrusted.filter(([node, at]) => !earlier.some((rotation) => rotation.removed[node] === at)),
     );
     if (Object.keys(removed).length === 0) return undefined;
     return { does: 'start', number: (last?.number ?? 0) + 1, removed };

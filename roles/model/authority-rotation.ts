@@ -17,7 +17,7 @@ export const AuthorityRotation = z.strictObject({
   former: z.string(),
   /** The certificate of the new authority, in PEM. */
   certificate: z.string(),
-  /** The removals that are the reason: when each node was removed. */
+  /** The removals that are the reason: when each node was removed, or lost its operator. */
   removed: z.record(NodeId, z.iso.datetime()),
   /** The identity keys (Ed25519) of the nodes that are in the cluster. */
   members: z.record(NodeId, PublicKey),

@@ -44,6 +44,8 @@ export const outgoingPortsPath = '/proc/sys/net/ipv4/ip_local_port_range';
  *
  * A connection can also begin with two first packets that cross. These are only dropped if no outgoing connection gets one of
  * these ports.
+ *
+ * Applications cannot connect to etcd either: it gives all rights to anyone with the certificate of a node.
  */
 export function takenPortRules(
   { applications = [], applicationUsers }: View,
@@ -71,6 +73,7 @@ export function takenPortRules(
     '  chain from_own_ports {',
     '    type filter hook output priority filter; policy accept;',
     `    tcp flags & ${packets} tcp sport { ${ownPorts.map(textOf).join(', ')} } jump answers`,
+    `    meta skuid ${all} tcp dport { ${String(listen.etcdClient)}, ${String(listen.etcdPeer)} } reject with tcp reset`,
     '  }',
     '}',
   );

@@ -1,11 +1,12 @@
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import type { Authority } from '../../../../agent/host/certificates.ts';
 import { admit } from '../../../../agent/identity/admit.ts';
-import { authoritySecret, openAuthority } from '../../../../agent/identity/authority.ts';
+import { openAuthority } from '../../../../agent/identity/authority.ts';
 import { type Identity, writeIdentity } from '../../../../agent/identity/node-files.ts';
 import { createIdentity } from '../../../../agent/identity/node-keys.ts';
 import { removeNode } from '../../../../agent/identity/remove.ts';
 import { authorityHolders, sealAuthority } from '../../../../agent/identity/seal-authority.ts';
+import { authoritySecret } from '../../../../coordinator/decide/rotate-authority.ts';
 import type { DecisionSet } from '../../../../coordinator/store/codec.ts';
 import { keyOf } from '../../../../coordinator/store/keys.ts';
 import { paths } from '../../../../roles/model/paths.ts';

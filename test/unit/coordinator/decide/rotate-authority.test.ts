@@ -135,6 +135,22 @@ describe('the authority of the cluster', () => {
 
   it.each(cases)('$when', ({ view = both(trusted), step, ...decided }) => {
     const { rotations = [], tombstones = removal(b4), secrets = sealedTo(b1) } = decided;
-    expect(nextRotationStep(view, { rotations, tombstones, secrets })).toEqual(step);
+    expect(nextRotationStep(view, { rotations, tombstones, secrets, formerOperators: {} })).toEqual(step);
+  });
+
+  it.each([
+    { when: 'still has the key as a voter', holders: [b1, b2], rotations: [], starts: false },
+    { when: 'no longer gets the key', holders: [b1], rotations: [], starts: true },
+    {
+      when: 'was the reason for the last one',
+      holders: [b1],
+      rotations: [{ ...complete, removed: { [b2]: at } }],
+      starts: false,
+    },
+  ])('when a node without an operator $when', ({ holders, rotations, starts }) => {
+    const secrets = { authority: sealedTo(...holders)['authority-next'] ?? {} };
+    const decided = { rotations, tombstones: {}, secrets, formerOperators: { [b2]: { since: at } } };
+    const step = starts ? { does: 'start', number: 1, removed: { [b2]: at } } : undefined;
+    expect(nextRotationStep(both(trusted), decided)).toEqual(step);
   });
 });
