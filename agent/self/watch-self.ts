@@ -4,6 +4,8 @@ import { debianRelease } from '../../roles/model/debian-releases.ts';
 import { deviceDetails } from '../../roles/model/devices.ts';
 import { messageOf } from '../../roles/model/errors.ts';
 import type { Details } from '../../roles/model/facts.ts';
+import { filesDetails } from '../../roles/model/needs.ts';
+import { paths } from '../../roles/model/paths.ts';
 import type { Commands, Packages, Questions, Random, Services } from '../../roles/model/ports.ts';
 import type { View } from '../../roles/model/view.ts';
 import { missingDetails } from '../../roles/model/volume-needs.ts';
@@ -88,6 +90,11 @@ export async function watchSelf(parts: WatchSelfParts): Promise<void> {
     });
   const loops = [
     start(parts, loadPeriodMs, async () => {
+      facts.setWatched(
+        'node',
+        filesDetails(await parts.probeInput.files.sizeBytes(paths.storage)),
+        'files-disk',
+      );
       facts.setLoad(await loadPerCore(parts.probeInput.files, facts.current().hardware.cores));
       facts.setVersions(await versions(parts.packages, facts));
     }),

@@ -1,4 +1,4 @@
-import { type Measure, measures, type Needs, syncMsIn } from '../../roles/model/needs.ts';
+import { filesMiBIn, type Measure, measures, type Needs, syncMsIn } from '../../roles/model/needs.ts';
 import type { NodeView } from '../../roles/model/view.ts';
 
 /** One part of a score, as `muster why` shows it. */
@@ -27,6 +27,7 @@ const usual: Readonly<Record<Measure, number>> = {
   cores: 2,
   memoryMiB: 2_048,
   diskMiB: 40_960,
+  filesMiB: 40_960,
   syncMs: 2,
   networkMbit: 1_000,
 };
@@ -61,10 +62,12 @@ export function measuredNeeds(nodes: readonly NodeView[], needs: Needs = {}): Ne
 function valuesOf({ facts }: NodeView): Readonly<Partial<Record<Measure, number | undefined>>> {
   if (facts === undefined) return {};
   const { cores, memoryMiB, disk, networkMbit } = facts.hardware;
+  const diskMiB = disk.sizeMiB > 0 ? disk.sizeMiB : undefined;
   return {
     cores,
     memoryMiB,
-    diskMiB: disk.sizeMiB > 0 ? disk.sizeMiB : undefined,
+    diskMiB,
+    filesMiB: filesMiBIn(facts.details?.node) ?? diskMiB,
     syncMs: syncMsIn(facts.details?.node) ?? syncMsOf[disk.kind],
     networkMbit: networkMbit ?? undefined,
   };
@@ -72,10 +75,14 @@ function valuesOf({ facts }: NodeView): Readonly<Partial<Record<Measure, number 
 
 const gib = (mib: number): string => `${String(Number((mib / 1024).toPrecision(3)))} GiB`;
 
+const diskText = (value: number | undefined): string =>
+  value === undefined ? 'size of the disk unknown' : `${gib(value)} disk`;
+
 const textOf: Readonly<Record<Measure, (value: number | undefined) => string>> = {
   cores: (value) => (value === undefined ? 'cores unknown' : `${value} ${value === 1 ? 'core' : 'cores'}`),
   memoryMiB: (value) => (value === undefined ? 'memory unknown' : `${gib(value)} memory`),
-  diskMiB: (value) => (value === undefined ? 'size of the disk unknown' : `${gib(value)} disk`),
+  diskMiB: diskText,
+  filesMiB: diskText,
   syncMs: (value) =>
     value === undefined ? 'speed of the disk unknown' : `disk stores a write in ${value} ms`,
   networkMbit: (value) => (value === undefined ? 'network speed unknown' : `${value} Mbit/s network`),

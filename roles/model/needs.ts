@@ -4,7 +4,7 @@ import type { Details } from './facts.ts';
  * What a role gains from a machine. `syncMs` is the time that the disk takes to store a small write, in milliseconds:
  * the lower, the better. The others are the better the higher they are.
  */
-export const measures = ['cores', 'memoryMiB', 'diskMiB', 'syncMs', 'networkMbit'] as const;
+export const measures = ['cores', 'memoryMiB', 'diskMiB', 'filesMiB', 'syncMs', 'networkMbit'] as const;
 export type Measure = (typeof measures)[number];
 
 /** How much one measure counts for a role. */
@@ -33,4 +33,17 @@ export function syncDetails(timeMs: number): Details {
 export function syncMsIn(details: Details = {}): number | undefined {
   const timeMs = Number(details[syncFact]);
   return timeMs > 0 && Number.isFinite(timeMs) ? timeMs : undefined;
+}
+
+const filesFact = 'files-mib';
+
+/** The details that report the size of the disk for the common files. It is often another one than that of the system. */
+export function filesDetails(sizeBytes: number): Details {
+  return { [filesFact]: String(Math.floor(sizeBytes / 2 ** 20)) };
+}
+
+/** The reported size in MiB. Undefined if the node runs a former version of muster. */
+export function filesMiBIn(details: Details = {}): number | undefined {
+  const sizeMiB = Number(details[filesFact]);
+  return sizeMiB > 0 && Number.isFinite(sizeMiB) ? sizeMiB : undefined;
 }

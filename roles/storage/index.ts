@@ -17,7 +17,7 @@ export const storage: Role<StorageSettings> = {
   settings: StorageSettings,
   // The smallest disk of three copies limits the space, and every write goes to all three over the network.
   needs: {
-    diskMiB: { points: 60, enough: 2_097_152 },
+    filesMiB: { points: 60, enough: 2_097_152 },
     networkMbit: { points: 20, enough: 10_000 },
     syncMs: { points: 15, enough: 0.5 },
     memoryMiB: { points: 5, enough: 8_192 },

@@ -105,7 +105,8 @@ test('a node never loses a role because its machine gets better', () => {
     fc.property(
       nodes,
       fc.nat(6),
-      fc.constantFrom(...measures),
+      // These machines have one disk, so `diskMiB` is also the size for the files.
+      fc.constantFrom(...measures.filter((measure) => measure !== 'filesMiB')),
       fc.integer({ min: 1, max: 4 }),
       (all, at, measure, more) => {
         const before = settle(clusterOf(all));

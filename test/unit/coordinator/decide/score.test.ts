@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { scoreOf } from '../../../../coordinator/decide/score.ts';
 import type { Hardware } from '../../../../roles/model/hardware.ts';
-import { type Needs, syncDetails, syncMsIn } from '../../../../roles/model/needs.ts';
+import { filesDetails, type Needs, syncDetails, syncMsIn } from '../../../../roles/model/needs.ts';
 import { roles } from '../../../../roles/registry.ts';
 import { nodeOf, smallHardware } from '../../../support/sketches.ts';
 
@@ -73,4 +73,10 @@ it.each([
   { timeMs: Number.POSITIVE_INFINITY, reads: undefined },
 ])('of the measured time $timeMs, others read $reads', ({ timeMs, reads }) => {
   expect(syncMsIn(syncDetails(timeMs))).toBe(reads);
+});
+
+it('rates the disk for the common files, not that of the system', () => {
+  const node = nodeOf({ ordinal: 1, details: { node: filesDetails(2 ** 40) } });
+  const needs = roles.find(({ name }) => name === 'storage')?.needs;
+  expect(scoreOf(node, needs).parts.map(({ text }) => text)).toContain('1020 GiB disk');
 });
