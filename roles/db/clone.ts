@@ -66,7 +66,7 @@ function leastBusyReplica(view: View): NodeView | undefined {
 }
 
 function whyClone(primary: string, replaces: GtidPosition | undefined, saves: boolean): string {
-  if (saves) return `this node had writes that ${primary} never received and that were never confirmed`;
+  if (saves) return `this node had writes that ${primary} never received`;
   return replaces === undefined
     ? `this node becomes a replica of ${primary} and has no copy of its data yet`
     : `${primary} has all data of this node up to ${replaces}, but no longer the binary logs that follow`;

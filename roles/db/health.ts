@@ -70,6 +70,8 @@ function primaryHealth(
   if (state.acknowledged && state.listeners === 0) {
     return { state: 'failing', reason: 'writes are blocked: no replica is connected that acknowledges them' };
   }
+  if (!state.acknowledged && (database.ackers ?? []).length > 0)
+    return { state: 'starting', reason: 'accepts writes, but no replica acknowledges them yet' };
   return {
     state: 'ready',
     reason: `accepts writes${state.acknowledged ? '; a replica acknowledges each one' : ''}`,

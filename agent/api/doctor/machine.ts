@@ -26,7 +26,12 @@ export function machine(seen: Examination): Finding[] {
 
 function store({ writable, sentence }: Examination['store']): Finding {
   if (writable) return fine('store', sentence);
-  return { id: 'store', level: 'failure', evidence: sentence, next: 'journalctl -u muster-etcd -n 50' };
+  return {
+    id: 'store',
+    level: 'failure',
+    evidence: sentence,
+    next: 'journalctl -u muster-etcd -n 50; muster docs operations, section "The store is damaged or full"',
+  };
 }
 
 function disk({ disk: { freeMiB, sizeMiB } }: Hardware): Finding {

@@ -94,7 +94,14 @@ function serverRisks(view: View, writable: boolean): Risk[] {
   }
   if ((database.ackers ?? []).length > 0) return [];
   const sentence = `No replica acknowledges writes: if ${primary.record.name} fails, the latest writes can be lost.`;
-  return [{ code: 'no-acker', sentence, next: 'muster db status' }];
+  const down = carriers.filter(isGone).map(({ record }) => record.name);
+  return [
+    {
+      code: 'no-acker',
+      sentence,
+      next: down.length === 0 ? 'muster db status' : `switch ${down.join(' or ')} on`,
+    },
+  ];
 }
 
 /** `carriers`: the nodes that can be promoted. Without decisions none can, because the new primary is a decision. */

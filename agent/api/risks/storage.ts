@@ -34,6 +34,9 @@ function notAnswering(view: View, members: readonly NodeView[]): Risk[] {
 
 function whereToLook(view: View): string {
   const { driver, keeper = '' } = view.storage ?? {};
+  const holders = view.storage === undefined ? [] : holdersOf(view.storage);
+  const down = holders.filter((id) => isDown(nodeOf(view, id))).map((id) => nameOf(view, id));
+  if (2 * down.length > holders.length) return `switch ${down.join(' or ')} on`;
   if (driver === 'nfs') return `systemctl status nfs-server, on ${nameOf(view, keeper)}`;
   if (driver === 'gluster') return 'systemctl status muster-shared glusterd, on these nodes';
   return `findmnt ${paths.shared}, on these nodes`;

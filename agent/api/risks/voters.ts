@@ -10,6 +10,8 @@ const enoughNodes = 3;
 const witnessLine =
   'muster token create; then paste its line on the third machine, for a witness with --witness at its end';
 
+const repairSection = 'muster docs operations, section "The store is damaged or full"';
+
 /** Whether decisions can be made now. If not, names the machines that are missing for it. */
 export function storeRisk(view: View, { writable, sentence }: StatusReport['decisions']): Risk[] {
   if (writable) return [];
@@ -49,7 +51,7 @@ function storesLost(effect: string, broken: readonly NodeView[], down: readonly 
 export function voterRisks(view: View): Risk[] {
   if (present(view).length < 2) return [];
   const voters = votersOf(view);
-  const up = voters.filter(isReachable);
+  const up = voters.filter((voter) => isReachable(voter) && !hasFailedStore(voter));
   // Then `storeRisk` says what to do.
   if (up.length <= voters.length / 2 || up.length - 1 > voters.length / 2) return [];
   const [only, ...more] = voters;
@@ -57,6 +59,17 @@ export function voterRisks(view: View): Risk[] {
   const down = voters.filter((voter) => !up.includes(voter));
   const start = { code: 'no-spare-voter', next: `start ${namesOf(down, 'and')}` };
   const effect = `If ${namesOf(up, 'or')} fails, settings and roles cannot be changed`;
+  const failed = down.filter(isReachable);
+  if (failed.length > 0) {
+    const sentence = `${effect}, because etcd has failed on ${namesOf(failed, 'and')}.`;
+    return [
+      {
+        ...start,
+        sentence,
+        next: `on ${namesOf(failed, 'and')}: journalctl -u muster-etcd; ${repairSection}`,
+      },
+    ];
+  }
   if (down.length > 0) return [{ ...start, sentence: `${effect}, because ${namesOf(down, 'and')} is down.` }];
   const next = 'muster token create, to add a machine';
   return [
@@ -66,6 +79,11 @@ export function voterRisks(view: View): Risk[] {
       next,
     },
   ];
+}
+
+function hasFailedStore({ facts }: NodeView): boolean {
+  const { state, reason = '' } = facts?.health.node ?? {};
+  return state === 'failing' && reason.startsWith('etcd');
 }
 
 function oneVoter(view: View, voter: NodeView): Risk[] {

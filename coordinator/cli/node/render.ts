@@ -27,7 +27,10 @@ const roles: NodeColumn = {
 };
 const health: NodeColumn = {
   title: 'ROLES',
-  cell: (node, paint) => rolesCell(node, ({ role, state }) => `${role} ${paint(stateStyles[state], state)}`),
+  cell: (node, paint) =>
+    rolesCell(node, ({ role, state }) =>
+      isDown(node) ? role : `${role} ${paint(stateStyles[state], state)}`,
+    ),
 };
 const measures: readonly NodeColumn[] = [
   { title: 'CORES', right: true, cell: ({ cores }) => (cores === undefined ? '-' : String(cores)) },
@@ -55,6 +58,11 @@ export function nodeTable(
 }
 
 /** A witness has the word `witness` in the place of roles. */
+/** Whether a node is silent, with all its services. What it last reported about its roles is no longer true. */
+function isDown({ verdict }: Pick<NodeStatus, 'verdict'>): boolean {
+  return verdict === 'unreachable' || verdict === 'dead';
+}
+
 function rolesCell(
   { witness, roles }: NodeStatus,
   textOf: (role: NodeStatus['roles'][number]) => string,

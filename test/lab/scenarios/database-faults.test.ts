@@ -7,7 +7,8 @@ import type { DbCluster } from '../harness/db-cluster.ts';
 
 /** The first faults of `npm run campaign -- db`. For other ones: SEED=n npm run test:lab -- database-faults */
 const [seed = 1] = seeds(1);
-const events = schedule(seed, databaseFaults, [undefined]).take(3).toArray();
+const planned = schedule(seed, databaseFaults, [undefined]);
+const events = Array.from({ length: 3 }, () => planned.next().value);
 
 describe(`a short campaign of the databases (seed ${seed})`, () => {
   let stage: DbCluster;

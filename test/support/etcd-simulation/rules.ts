@@ -112,13 +112,13 @@ export class Rules {
     }
   }
 
-  /** A voter that works keeps its vote, unless its node is being removed or has no operator, or there is no third node. */
+  /** A voter that works keeps its vote, unless its node is dead, leaves or has no operator, or there is no third node. */
   #checkVoters(etcd: EtcdCluster, after: StoreState, before: StoreState): void {
     const { agents } = this.#cluster;
     if (agents.filter(({ works }) => works).length < 3) return;
     for (const { id, node = '', learner } of before.members) {
       const isKept = learner || after.members.some((member) => member.id === id);
-      const mayLoseIt = (['wishes', 'formerOperators'] as const).some(
+      const mayLoseIt = (['wishes', 'formerOperators', 'deaths'] as const).some(
         (kind) => keyOf(kind, node) in before.entries,
       );
       const isHealthy = etcd.reachesLeader(node) && !mayLoseIt;

@@ -200,6 +200,11 @@ test('a single voter is a risk only if there are other nodes', () => {
 test.each<[string, NodeParts, string[]]>([
   ['that are up', {}, []],
   ['of which one is down', { verdict: 'unreachable' }, ['no-spare-voter']],
+  [
+    'of which one has no etcd',
+    { health: { node: { state: 'failing', reason: 'etcd is failed' } } },
+    ['no-spare-voter'],
+  ],
 ])('the risks of three voters %s', (_, parts, codes) => {
   const nodes = [nodeView(1), nodeView(2, parts), nodeView(3)];
   const voters = { members: nodes.map(({ record }) => record.id) };

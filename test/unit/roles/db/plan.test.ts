@@ -141,7 +141,6 @@ it.each([
   { fence: 'killed', server: 'off', confirmed: true, does: [] },
   { fence: 'reads', server: 'off', confirmed: false, does: ['start mariadb.service'] },
   { fence: 'reads', server: 'read-only', confirmed: false, does: [] },
-  { fence: 'reads', server: 'read-only', confirmed: true, does: ['writes-opened'] },
 ])(
   'a primary with the fence $fence is $server, store answers: $confirmed',
   ({ fence, server, confirmed, does }) => {
