@@ -1,15 +1,13 @@
 import { readdir, rm, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { RelayPlace } from '../../roles/db/relay-log.ts';
 import type { GtidPosition } from '../../roles/model/database.ts';
 import { MusterError } from '../../roles/model/errors.ts';
 import { holdsAll, missingTransactions } from '../../roles/model/gtid.ts';
 import { transactionsIn } from './replication-logs.ts';
 
-/** The transactions of some binary logs that a server must repeat. */
-interface Replay {
-  /** The path of the log with the first one, and its place there in bytes. */
-  readonly file: string;
-  readonly offset: number;
+/** The transactions of some binary logs that a server must repeat: the place of the first one, and the last one. */
+interface Replay extends RelayPlace {
   readonly lastGtid: string;
 }
 
@@ -46,7 +44,7 @@ export async function prepareReplay(
         break;
       }
       if (replay === undefined && missingTransactions(position, gtid) > 1) throw gap(position, gtid);
-      replay = { file, offset, ...replay, lastGtid: gtid };
+      replay = { file: name, offset, ...replay, lastGtid: gtid };
     }
   }
   await writeFile(join(folder, 'binlog.index'), kept.map((file) => `${file}\n`).join(''));

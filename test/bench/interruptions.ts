@@ -9,8 +9,8 @@ import { figure, say } from './figures.ts';
 const writesPerSecond = 500;
 
 /** How long the application writes before and after the interruption. It always waits for its last rows. */
-const beforeMs = 2_000;
-const afterMs = 8_000;
+const beforeMs = 1_500;
+const afterMs = 2_500;
 
 /** Database servers, and the endpoint of an application that writes to them. */
 export interface Databases {

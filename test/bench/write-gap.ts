@@ -4,6 +4,7 @@ import { DbCluster, settleMs } from '../lab/harness/db-cluster.ts';
 import { writesPort } from '../lab/harness/endpoints.ts';
 import type { LabMachine } from '../lab/harness/index.ts';
 import { muster } from '../lab/harness/operator.ts';
+import { receiveWithoutSync } from '../lab/harness/own-disk.ts';
 import { leaderOn, waitForVoters } from '../lab/harness/voters.ts';
 import { figure, say } from './figures.ts';
 import {
@@ -28,7 +29,7 @@ interface Case {
  * when it is moved: by muster, and by a script while all agents are stopped.
  */
 export async function benchWriteGap(runs = 30): Promise<void> {
-  const stage = await DbCluster.open();
+  const stage = await DbCluster.open({ prepare: receiveWithoutSync });
   await using _lab = stage.lab;
   await waitForVoters(stage.all, settleMs);
   const databases: Databases = {

@@ -22,3 +22,13 @@ export async function fillDisk(machine: LabMachine): Promise<void> {
   const fill = 'fallocate -l $(($(df --output=avail -B1 /srv | tail -1) - 4000000)) /srv/full';
   await machine.exec(['sh', '-c', fill]);
 }
+
+/**
+ * Lets a replica store what it receives without waiting for the disk. It waits five times for each write, so the disks of the
+ * lab allow only 50 to 200 writes a second. No outcome changes, because a machine without a kernel of its own keeps its page
+ * cache after a power loss. Call it before the installation.
+ */
+export async function receiveWithoutSync(machine: LabMachine): Promise<void> {
+  const input = '[mariadbd]\nsync_relay_log = 0\n';
+  await machine.exec(['tee', '/etc/mysql/mariadb.conf.d/99-lab.cnf'], { input });
+}

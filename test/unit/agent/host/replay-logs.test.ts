@@ -36,8 +36,7 @@ it.each([
   const read: string[] = [];
   for (const file of await logsIn(folder, 'binlog')) {
     for await (const { gtid, offset } of transactionsIn(file))
-      if (read.length > 0 || (basename(file) === basename(replay?.file ?? '') && offset === replay?.offset))
-        read.push(gtid);
+      if (read.length > 0 || (basename(file) === replay?.file && offset === replay?.offset)) read.push(gtid);
   }
   expect(read).toEqual(repeats.map((sequence) => `0-1-${sequence}`));
   expect(replay?.lastGtid).toBe(read.at(-1));
