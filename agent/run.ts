@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { createClient } from '../coordinator/cli/client.ts';
 import { socketPath } from '../coordinator/protocol/cluster.ts';
 import { deployKeyHeader } from '../coordinator/protocol/deploy-keys.ts';
+import { mariadb } from '../roles/db/service.ts';
 import { MusterError } from '../roles/model/errors.ts';
 import { paths } from '../roles/model/paths.ts';
 import type { Clock } from '../roles/model/ports.ts';
@@ -156,7 +157,11 @@ async function runParts(input: AgentInput): Promise<void> {
         signal,
         sql: systemSql,
         view: parts.view,
-        onStuck: () => freeStuckWrites({ ...parts, sql: systemSql }),
+        onStuck: () => {
+          // The server may be frozen. Its successor is chosen only after the role has reported this.
+          loops.wakeFor(mariadb.unit);
+          return freeStuckWrites({ ...parts, sql: systemSql });
+        },
         onSample: (words) => parts.facts.setWatched('db', { ...words, ...parts.backups.words() }),
       }).ended,
     'the fence of the database': () =>

@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { paths } from '../../../../roles/model/paths.ts';
 import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
 import { printFigure } from '../../harness/figure.ts';
-import { type Lab, type LabMachine, openLab } from '../../harness/index.ts';
+import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { clusterOf } from '../../harness/join.ts';
 import { muster } from '../../harness/operator.ts';
 import { openProbe, pageArrives } from '../../harness/probe.ts';
@@ -42,5 +43,31 @@ describe('root on one of three machines is no operator', () => {
     printFigure('operators: longest time without a page', await probe.stop());
     await muster(b1, 'operator', 'add', 'b3');
     expect((await setWorkers(b3, 6))[0]).toBe(0);
+  });
+});
+
+describe('root on the second of two machines is no operator', () => {
+  let lab: Lab;
+
+  beforeAll(async () => {
+    lab = await openLab({ machines: 2 });
+    await clusterOf(lab, 2, { vip });
+  });
+
+  afterAll(async () => lab.close());
+
+  test('the authority is replaced, because that machine had its key', async () => {
+    const [b1, b2] = [lab.machine('b1'), lab.machine('b2')];
+    const former = await b2.readFile(paths.authority);
+    await muster(b1, 'operator', 'rm', 'b2');
+    await eventually(
+      'both machines refuse the former authority',
+      async () => {
+        const accepted = await Promise.all([b1, b2].map((machine) => machine.readFile(paths.authority)));
+        return accepted.every((certificates) => !certificates.includes(former.trim()));
+      },
+      { deadlineMs: settleMs },
+    );
+    await waitForStatus(lab.machines, allHealthy(2), settleMs);
   });
 });

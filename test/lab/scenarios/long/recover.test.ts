@@ -1,5 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { listen } from '../../../../roles/model/listen.ts';
+import { paths } from '../../../../roles/model/paths.ts';
 import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
 import { install, statusOf } from '../../harness/cluster.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
@@ -65,6 +67,22 @@ describe('muster recover on one of three voters', () => {
       );
     }
   }
+
+  test('the store is full: the steps of the manual replace it', async () => {
+    const tls = ['--cacert', paths.authority, '--cert', paths.certificate, '--key', paths.certificateKey];
+    const ask = async (path: string, body: object): Promise<string> => {
+      const url = `https://127.0.0.1:${String(listen.etcdClient)}/v3/maintenance/${path}`;
+      return (await b1.exec(['curl', '-fsS', ...tls, url, '-d', JSON.stringify(body)])).stdout;
+    };
+    const memberID = /"member_id":"(\d+)"/.exec(await ask('status', {}))?.[1];
+    await ask('alarm', { action: 'ACTIVATE', alarm: 'NOSPACE', memberID });
+    const change = ['muster', 'settings', 'set', '--yes', 'db.binlogDays=6'];
+    expect((await b1.exec(change, { reject: false })).stderr).toContain('database space exceeded');
+    for (const machine of three) await machine.exec(['systemctl', 'stop', 'muster', 'muster-etcd']);
+    await b1.exec(['muster', 'recover', '--lost', 'b2,b3'], { timeoutMs: recoverMs });
+    for (const machine of three.slice(1)) await machine.exec(['systemctl', 'start', 'muster']);
+    await b1.exec(change);
+  });
 
   test('the two others lose their stores and their power: b1 decides alone, and they come back', async () => {
     const others = [lab.machine('b2'), lab.machine('b3')];
