@@ -157,6 +157,7 @@ async function runParts(input: AgentInput): Promise<void> {
         signal,
         sql: systemSql,
         view: parts.view,
+        onBehind: () => loops.wakeFor(mariadb.unit),
         onStuck: () => {
           // The server may be frozen. Its successor is chosen only after the role has reported this.
           loops.wakeFor(mariadb.unit);

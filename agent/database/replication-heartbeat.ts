@@ -19,6 +19,8 @@ export interface ReplicationHeartbeatParts {
   readonly view: () => View | undefined;
   /** Called when writes do not finish. Returns whether they can continue now. */
   readonly onStuck: () => Promise<boolean>;
+  /** Called when this replica falls behind. It may have lost its connection to the primary. */
+  readonly onBehind?: () => void;
   /**
    * Called after each sample, so that the other nodes know at once when a replica falls behind or has caught up, and in
    * which epoch all confirmed writes of the primary are on another node too (`safe`).
@@ -65,8 +67,9 @@ export function startReplicationHeartbeat(parts: ReplicationHeartbeatParts): Loo
         if (beat !== 'stuck') dueMs = nowMs + beatMs;
         if (beat === 'written') safe = epoch === undefined ? {} : { safe: epoch };
       }
-      if (task === 'primary' || task === 'wait') judged = unknownLag;
-      else judged = await judge(parts, view, judged);
+      const before = judged;
+      judged = task === 'primary' || task === 'wait' ? unknownLag : await judge(parts, view, before);
+      if (before.lag === 'ok' && judged.lag === 'behind') parts.onBehind?.();
       if (task !== 'primary') safe = {};
       parts.onSample(task === 'primary' || task === 'wait' ? safe : { lag: judged.lag });
       return false;

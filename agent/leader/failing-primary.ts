@@ -1,3 +1,4 @@
+import { isLostToAckers } from '../../coordinator/decide/lost-primary.ts';
 import type { NodeId } from '../../roles/model/node.ts';
 import type { Clock } from '../../roles/model/ports.ts';
 import type { View } from '../../roles/model/view.ts';
@@ -18,9 +19,10 @@ export class FailingPrimary {
   }
 
   /** Whether another node should replace it. Call this regularly. */
-  look({ nodes, database }: View): boolean {
-    const primary = nodes.find(({ record }) => record.id === database?.primary);
-    if (primary?.verdict !== 'alive' || primary.facts?.health.db?.state !== 'failing') {
+  look(view: View): boolean {
+    const primary = view.nodes.find(({ record }) => record.id === view.database?.primary);
+    const reportsFailure = primary?.verdict === 'alive' && primary.facts?.health.db?.state === 'failing';
+    if (primary === undefined || !(reportsFailure || isLostToAckers(view))) {
       this.#failing = undefined;
       return false;
     }

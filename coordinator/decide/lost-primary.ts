@@ -1,3 +1,4 @@
+import { primaryOn } from '../../roles/db/missing-writes.ts';
 import { diskTrouble } from '../../roles/model/disk-report.ts';
 import type { Snapshot } from '../../roles/model/ports.ts';
 import { isReachable, type NodeView, nameOf, type View } from '../../roles/model/view.ts';
@@ -24,6 +25,19 @@ export function replaceLostPrimary(view: View, snapshot: Snapshot, isFailing: bo
 function isPrimaryLost({ nodes, database }: View): boolean {
   const former = nodes.find(({ record }) => record.id === database?.primary);
   return former !== undefined && (!isReachable(former) || diskTrouble(former, 'db') !== undefined);
+}
+
+/**
+ * Whether no acker reaches the server of the primary, and the primary does not react to their reports. A machine whose firewall
+ * drops all that arrives is like this: it still sends heartbeats, so it counts as alive.
+ */
+export function isLostToAckers(view: View): boolean {
+  const ackers = view.nodes.filter(({ record }) => view.database?.ackers?.includes(record.id));
+  const hasLostIt = (node: NodeView): boolean => {
+    const stopped = node.facts?.details?.db?.['stopped'];
+    return canTell(node) && stopped !== undefined && primaryOn(view, stopped) === undefined;
+  };
+  return ackers.length > 0 && ackers.every(hasLostIt);
 }
 
 /** Why muster does not replace a lost primary by itself now, for people. Undefined if it does. */

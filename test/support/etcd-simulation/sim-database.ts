@@ -232,6 +232,8 @@ export class SimDatabase {
       // This statement waits for commits, and they wait for an acknowledgement.
       if (statement === 'FLUSH TABLES WITH READ LOCK' && this.#waiting.length > 0)
         throw new Error('timed out');
+      // This server has already applied all that it has received, so a wait brings nothing more.
+      if (statement.startsWith('SELECT MASTER_GTID_WAIT')) continue;
       // MariaDB tells the clients that their writes are done.
       if (/rpl_semi_sync_master_enabled = 0|DO KILL/.test(statement)) this.#answer();
       this.#server = serverAfter(this.#server, sqlStep(0)('', '', [statement], ''));

@@ -1,5 +1,9 @@
 import { expect, it } from 'vitest';
-import { replaceLostPrimary, whyNoSuccessor } from '../../../../coordinator/decide/lost-primary.ts';
+import {
+  isLostToAckers,
+  replaceLostPrimary,
+  whyNoSuccessor,
+} from '../../../../coordinator/decide/lost-primary.ts';
 import { encode } from '../../../../coordinator/store/codec.ts';
 import { keyOf } from '../../../../coordinator/store/keys.ts';
 import { type DatabaseDecision, failoverMark } from '../../../../roles/model/database.ts';
@@ -110,4 +114,17 @@ it.each<{
 it('the reason names the acker that does not answer', () => {
   const view = seen(gone, acker, { ...acker, verdict: 'dead' });
   expect(whyNoSuccessor({ ...view, database: { ...decided, epoch } })).toMatch(/^b3 may have later writes/);
+});
+
+it.each<{ when: string; primary: Details; ackers: readonly Details[]; is: boolean }>([
+  { when: 'both have stopped', primary: {}, ackers: [{ stopped: '0-1-8' }, { stopped: '0-1-9' }], is: true },
+  { when: 'one still receives', primary: {}, ackers: [{ stopped: '0-1-9' }, {}], is: false },
+  { when: 'it has answered one', primary: { holds: '0-1-9' }, ackers: [{ stopped: '0-1-9' }], is: false },
+  { when: 'there are none', primary: {}, ackers: [], is: false },
+])('a primary is lost to its ackers when $when: $is', ({ primary, ackers, is }) => {
+  const said = [primary, ...ackers.map((one) => ({ acks: 'yes', ...one }))];
+  const view = viewOf(...said.map((db, at) => ({ ordinal: at + 1, details: { db } })));
+  const ids = view.nodes.slice(1).map(({ record }) => record.id);
+  const database = { primary: view.self, since: '2026-01-01T00:00:00.000Z', epoch: 1, ackers: ids };
+  expect(isLostToAckers({ ...view, database })).toBe(is);
 });
