@@ -44,7 +44,7 @@ export async function prepareReplay(
         break;
       }
       if (replay === undefined && missingTransactions(position, gtid) > 1) throw gap(position, gtid);
-      replay = { file: name, offset, ...replay, lastGtid: gtid };
+      replay = { file: replay?.file ?? name, offset: replay?.offset ?? offset, lastGtid: gtid };
     }
   }
   await writeFile(join(folder, 'binlog.index'), kept.map((file) => `${file}\n`).join(''));

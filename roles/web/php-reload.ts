@@ -11,7 +11,7 @@ export const instanceVariable = 'MUSTER_PHP';
 export const currentInstance = 'now';
 
 /** The folder of the PHP-FPM that starts with its unit. */
-export const firstInstance = 'first';
+const firstInstance = 'first';
 
 /**
  * Starts a second PHP-FPM with the new configuration, gives it all new requests, and ends the first one when its requests

@@ -46,8 +46,10 @@ const signal =
   (machine: LabMachine): Promise<void> =>
     signalService(machine, unit, name);
 
-const each = <Result>(machines: readonly LabMachine[], change: (machine: LabMachine) => Promise<Result>) =>
-  Promise.all(machines.map(change));
+const each = (
+  machines: readonly LabMachine[],
+  change: (machine: LabMachine) => Promise<void>,
+): Promise<unknown> => Promise.all(machines.map(change));
 
 async function cutFrom(machine: LabMachine, others: readonly LabMachine[], oneWay = false): Promise<void> {
   for (const other of others) if (other !== machine) await machine.cut(other, { oneWay });

@@ -77,7 +77,7 @@ describe('a primary whose replicas do not answer', () => {
     const written = write(primary, 3);
     await untilRisk(primary, 'writes-wait');
     expect((await databaseDecisionOn(primary))?.ackers).toHaveLength(2);
-    expect(await Promise.race([written, 'waits'])).toBe('waits');
+    expect(await Promise.race([written, Promise.resolve('waits')])).toBe('waits');
     await muster(primary, 'settings', 'set', '--yes', 'db.durability=available');
     expect(await written).toBe('confirmed');
     await untilRisk(primary, 'no-acker');

@@ -121,12 +121,10 @@ describe('a copy of the databases', () => {
 
   it('is not faster than its limit', async () => {
     const taken = take(false, undefined, undefined, mebibyte);
-    let isDone = false;
-    void taken.then(() => {
-      isDone = true;
-    });
-    while (!isDone) await clock.advance(100);
-    expect(clock.monotonicMs()).toBeGreaterThanOrEqual(4_000);
+    for (let step = 0; step < 39; step += 1) await clock.advance(100);
+    expect(disk.log).not.toContain('unpack');
+    for (let step = 0; step < 20; step += 1) await clock.advance(100);
+    await taken;
     expect(disk.log).toContain('unpack');
   });
 
