@@ -11,6 +11,8 @@ import type { StoreState } from './store-state.ts';
 
 /** A leader needs two gossip messages and one turn to notice that a node has come back. */
 const noticedMs = 6_000;
+/** The requests to etcd between a leader's look at the nodes and its write: up to three for the lease, and one more. */
+const requestsPerTurn = 4;
 /** The maximum number of reported failures. A broken rule usually fails again at each event. */
 const mostReported = 5;
 /** How many nodes carry each role by default, if there are enough. Every node is a web server. */
@@ -115,7 +117,8 @@ export class Rules {
   /** A voter that works keeps its vote, unless its node is dead, leaves or has no operator, or there is no third node. */
   #checkVoters(etcd: EtcdCluster, after: StoreState, before: StoreState): void {
     const { agents } = this.#cluster;
-    if (agents.filter(({ works }) => works).length < 3) return;
+    if (agents.filter(({ id, works }) => works && !(keyOf('deaths', id) in before.entries)).length < 3)
+      return;
     for (const { id, node = '', learner } of before.members) {
       const isKept = learner || after.members.some((member) => member.id === id);
       const mayLoseIt = (['wishes', 'formerOperators', 'deaths'] as const).some(
@@ -129,7 +132,11 @@ export class Rules {
   /** Whether two nodes have reached each other for long enough to notice it. */
   #hasHeard(one: NodeId, other: NodeId): boolean {
     const sinceMs = this.#reachedSinceMs.get(`${one} ${other}`);
-    return sinceMs !== undefined && this.#cluster.clock.monotonicMs() - sinceMs >= noticedMs;
+    const slownessMs = this.#cluster.agents.find(({ id }) => id === one)?.etcdFaults.slownessMs ?? 0;
+    return (
+      sinceMs !== undefined &&
+      this.#cluster.clock.monotonicMs() - sinceMs >= noticedMs + requestsPerTurn * slownessMs
+    );
   }
 
   /** A node has only decisions that were committed, and never goes back to earlier ones. */
@@ -154,13 +161,19 @@ export class Rules {
     const [before, now] = [this.#roles.get(agent.id) ?? [], agent.services.roles];
     this.#roles.set(agent.id, now);
     const ended = before.filter((role) => !now.includes(role));
-    const wrong = ended.filter((role) => rolesIn(this.#cluster.etcd.latest.entries, agent.id).includes(role));
+    const { latest, states } = this.#cluster.etcd;
+    // The node may follow a decision that the leader has just taken back.
+    const followed =
+      states.find(({ revision }) => revision === agent.life?.source.known()?.revision) ?? latest;
+    const wrong = ended.filter((role) =>
+      [latest, followed].every(({ entries }) => rolesIn(entries, agent.id).includes(role)),
+    );
     if (wrong.length > 0)
       this.#fail(`${agent.record.name} ends ${wrong.join(' and ')}, although it has the role`);
   }
 
   /** Each epoch has one database that accepts writes. No node obeys an earlier epoch than before. */
-  #checkDatabase({ id, services, record }: SimAgent): void {
+  #checkDatabase({ id, services, record, resumedMs }: SimAgent): void {
     const { epoch, readOnly } = services.database;
     const before = this.#epochs.get(id) ?? 0;
     if (epoch < before) this.#fail(`the database of ${record.name} obeys epoch ${epoch} after ${before}`);
@@ -173,8 +186,11 @@ export class Rules {
     if (holder !== id) this.#fail(`${holder} and ${id} accept writes in epoch ${epoch}`);
     this.#primaries.set(epoch, holder);
     const { epoch: latest, sinceMs, primary } = this.#database;
-    const isOld =
-      epoch < latest && primary !== id && this.#cluster.clock.monotonicMs() - sinceMs >= noticedMs;
+    const nowMs = this.#cluster.clock.monotonicMs();
+    // An agent can be paused between its last question to the store and its step. No check prevents this. Its server then
+    // waits for ackers that have left it, so it confirms no write: `SimClients` checks this.
+    const wasInterrupted = nowMs === resumedMs;
+    const isOld = epoch < latest && primary !== id && nowMs - sinceMs >= noticedMs && !wasInterrupted;
     if (!this.#open.has(id) && isOld)
       this.#fail(`the database of ${record.name} is opened in epoch ${epoch}, but the latest is ${latest}`);
     this.#open.add(id);

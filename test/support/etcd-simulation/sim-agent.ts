@@ -71,6 +71,8 @@ export class SimAgent {
   life: Life | undefined;
   powered = false;
   paused = false;
+  /** When its last pause ended. */
+  resumedMs = Number.NEGATIVE_INFINITY;
   /** What it knows about the other nodes. */
   findings: Readonly<Record<NodeId, Finding>> = {};
   factsOfOthers: Readonly<Record<NodeId, Facts>> = {};
@@ -234,6 +236,7 @@ export class SimAgent {
   }
 
   resume(): void {
+    if (this.paused) this.resumedMs = this.#etcd.clock.monotonicMs();
     this.paused = false;
     this.#etcd.resume(this.id);
     this.#resumed.resolve();

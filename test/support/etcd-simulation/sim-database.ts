@@ -269,6 +269,7 @@ export class SimDatabase {
     const state = this.#state();
     // The real server saves these writes first.
     if (view.database !== undefined && isDiverged(view.database, state)) return true;
+    if (primaryOn(view, stoppedAt(state)) === 'lacks') return true;
     return state.source !== undefined && isHopeless(state) && primaryOn(view, stoppedAt(state)) === 'holds';
   }
 
