@@ -6,7 +6,7 @@ import { type NodeView, selfOf, type View } from '../model/view.ts';
  * MariaDB would tell them "done" after a `KILL QUERY` or a shutdown (see replaced.ts). So the node kills its own server.
  *
  * `killed`: the server stays off. If the store answers now, the server starts with the right role: a replaced primary rolls
- * back what nobody acknowledged, and needs no new copy.
+ * back the unacknowledged writes, and needs no new copy.
  *
  * `reads`: the store is still silent. The server starts read-only, and keeps these writes, because it may still be the
  * primary. If it was replaced, they are saved to a file (own-writes.ts).

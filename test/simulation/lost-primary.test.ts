@@ -49,7 +49,7 @@ describe('a database primary', () => {
     cluster.stop();
   });
 
-  it('that hears nobody is killed, later answers reads, and accepts writes again if it was not replaced', async () => {
+  it('that is cut off is killed, later answers reads, and accepts writes again if it was not replaced', async () => {
     const cluster = await settledCluster();
     const former = cluster.node(1);
     for (const agent of cluster.agents) cluster.cutOff(agent);

@@ -34,7 +34,7 @@ const web = (ordinal: number): NodeSketch => ({ ordinal, roles: ['web'] });
 describe('the risks for the databases', () => {
   it.each([
     {
-      what: 'the primary hears nobody',
+      what: 'the primary is cut off',
       is: risksWhen(false, [2], says(1, { fence: 'killed' }), db(2, 'unreachable')),
       risks: ['primary-fenced: start the silent machines, or repair the network to them'],
     },
