@@ -28,7 +28,8 @@ readonly links=/sys/class/net
 # GlusterFS.
 readonly ports='80 443 443/udp 3306 3307 7700 7700/udp 7701 7702 7703 8080 8081 8082 8083 8084 11211 24007 49152 49153 49154'
 # The ports that other machines must reach. The firewall of muster opens them only to the nodes that use them.
-readonly reached_ports='80 443 3306 7700 7700/udp 7701 7703 8080 8081 8082 8084 11211 24007 49152 49153 49154'
+# 16000 to 17605: the Redis and the memcached of each application. One rule of iptables takes 15 numbers, and these are 15.
+readonly reached_ports='80 443 3306 7700 7700/udp 7701 7703 8080-8082 8084 11211 16000-17605 24007 49152-49154'
 # The same for a witness. It runs only the agent and etcd.
 readonly witness_ports='7700 7700/udp 7701 7702 7703'
 readonly witness_reached_ports='7700 7700/udp 7701 7703'
@@ -792,7 +793,12 @@ closed_ports() {
           if (port + 0 >= bounds[1] + 0 && port + 0 <= bounds[2] + 0 && (port ~ /udp/) == (protocol == "udp")) delete closed[port]
       }
     }
-    BEGIN { ports = split(reached, port, " "); for (i = 1; i <= ports; i++) closed[port[i]]; used["INPUT"] }
+    BEGIN {
+      ports = split(reached, port, " "); used["INPUT"]
+      for (i = 1; i <= ports; i++)
+        if (split(port[i], ends, "-") == 1) closed[port[i]] = i
+        else for (one = ends[1] + 0; one <= ends[2] + 0; one++) closed[one] = i
+    }
     /managed by iptables-nft/ { managed[$4, $5] }
     $1 == "table" { skipped = ($2, $3) in managed || $2 !~ /^(ip|inet)$/ || $3 ~ /^(muster|firewalld)$/ }
     $1 == "chain" { elsewhere = first = 0 }
@@ -806,7 +812,10 @@ closed_ports() {
       if ($i == "dport" && $(i + 1) ~ /^[0-9]/) open(/udp/ ? "udp" : "tcp", $(i + 1))
       else if (!/established|ESTABLISHED|icmp|protocol|l4proto|nexthdr| -p |[^a-z]lo[^a-z]/) everything = 1
     }
-    END { if (drops && !everything) for (i = 1; i <= ports; i++) if (port[i] in closed) print port[i] }'
+    END {
+      for (one in closed) named[closed[one]]
+      if (drops && !everything) for (i = 1; i <= ports; i++) if (i in named) print port[i]
+    }'
 }
 
 # report_closed FIREWALL PORTS. A repair does not need open ports.
@@ -820,13 +829,14 @@ report_closed() {
 # VRRP moves a shared address.
 how_to_open() {
   tcp=$(ports_to_reach | tr ' ' '\n' | grep -v udp | paste -s -d ,)
+  with_colons=$(echo "$tcp" | tr - :)
   case $1 in
-    ufw) echo "ufw allow proto tcp to any port $tcp && ufw allow 7700/udp && ufw allow proto vrrp to any" ;;
+    ufw) echo "ufw allow proto tcp to any port $with_colons && ufw allow 7700/udp && ufw allow proto vrrp to any" ;;
     firewalld)
       change="firewall-cmd --permanent --zone=$zone"
-      echo "$change$(echo ",$tcp" | sed 's|,\([0-9]*\)| --add-port=\1/tcp|g') --add-port=7700/udp && $change --add-protocol=vrrp && firewall-cmd --reload" ;;
+      echo "$change$(echo ",$tcp" | sed 's|,\([0-9-]*\)| --add-port=\1/tcp|g') --add-port=7700/udp && $change --add-protocol=vrrp && firewall-cmd --reload" ;;
     iptables)
-      echo "iptables -I INPUT -p tcp -m multiport --dports $tcp -j ACCEPT && iptables -I INPUT -p udp --dport 7700 -j ACCEPT && iptables -I INPUT -p vrrp -j ACCEPT; then save the rules, for example with netfilter-persistent save" ;;
+      echo "iptables -I INPUT -p tcp -m multiport --dports $with_colons -j ACCEPT && iptables -I INPUT -p udp --dport 7700 -j ACCEPT && iptables -I INPUT -p vrrp -j ACCEPT; then save the rules, for example with netfilter-persistent save" ;;
     nftables)
       echo "add these rules to the input chain in /etc/nftables.conf, then run nft -f /etc/nftables.conf: tcp dport { $tcp } accept; udp dport 7700 accept; ip protocol vrrp accept" ;;
   esac

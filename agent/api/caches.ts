@@ -2,7 +2,7 @@ import { CacheNodeReport, type CachesReport } from '../../coordinator/protocol/c
 import { schemaVersion } from '../../coordinator/protocol/cluster.ts';
 import type { PeerApi } from '../../coordinator/protocol/peer-client.ts';
 import { answersIn, answersQuestion } from '../../roles/balancer/cache-counts.ts';
-import { counterQuestions, pageBytesIn, pageLimitOf, poolCountersIn } from '../../roles/cache/counters.ts';
+import { counterQuestions, pageBytesIn, pageLimitOf, poolCountersOf } from '../../roles/cache/counters.ts';
 import { nothingPurged } from '../../roles/model/cache.ts';
 import { MusterError } from '../../roles/model/errors.ts';
 import type { Answer } from '../../roles/model/observed.ts';
@@ -121,16 +121,19 @@ async function ownCaches(questions: Questions, view: View): Promise<CacheNodeRep
 
 async function ownCache(questions: Questions, view: View): Promise<NonNullable<CacheNodeReport['cache']>> {
   const asked = counterQuestions(view);
-  const [pages, pool] = await Promise.all([questions.ask(asked.pages), questions.ask(asked.pool)]);
+  const [pages, ...pools] = await Promise.all([
+    questions.ask(asked.pages),
+    ...asked.pools.map((pool) => questions.ask(pool)),
+  ]);
   const bytes = read(pages, pageBytesIn);
   const limitBytes = pageLimitOf(view);
-  const counters = read(pool, poolCountersIn);
+  const counters = poolCountersOf(pools);
   return {
     ...(bytes === undefined || limitBytes === undefined ? {} : { pages: { bytes, limitBytes } }),
     ...(counters === undefined ? {} : { pool: counters }),
     troubles: [
       ...(bytes === undefined ? [troubleOf(pages)] : []),
-      ...(counters === undefined ? [troubleOf(pool)] : []),
+      ...pools.filter((pool) => poolCountersOf([pool]) === undefined).map(troubleOf),
     ],
   };
 }

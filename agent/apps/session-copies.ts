@@ -1,9 +1,9 @@
 import { ownDebian } from '../../roles/model/debian-releases.ts';
 import { messageOf } from '../../roles/model/errors.ts';
 import type { Details } from '../../roles/model/facts.ts';
-import { listen } from '../../roles/model/listen.ts';
 import type { Clock, Commands, Questions, Random } from '../../roles/model/ports.ts';
 import { copiesMissing } from '../../roles/model/session-key.ts';
+import { poolPorts } from '../../roles/model/session-stores.ts';
 import { carriersOf, isReachable, type View } from '../../roles/model/view.ts';
 import { restoreCopies } from '../../roles/web/sessions.ts';
 import type { Journal } from '../runtime/journal.ts';
@@ -36,21 +36,27 @@ const timeoutMs = 1_800_000;
 export async function keepSessionCopies(parts: SessionCopiesParts): Promise<void> {
   const { questions, commands, signal, report } = parts;
   const problems = new Problems(parts.journal);
-  let complete: string | undefined;
+  /** By port: the servers on which all sessions had two copies. */
+  const complete = new Map<number, string>();
   const loop = startLoop({
     ...parts,
     periodMs,
     run: async () => {
       const view = parts.view();
-      const servers = view === undefined ? undefined : await serversIn(view, questions);
-      if (view === undefined || servers === undefined || servers === complete) return false;
-      // After a start of the agent, the copies are usually complete.
-      if (complete !== undefined) report({ [copiesMissing.name]: copiesMissing.value });
-      const argv = restoreCopies(ownDebian(view));
-      const { exitCode } = await commands.run(argv, { user: 'www-data', timeoutMs, signal });
-      // A server has failed meanwhile, or the web server does not use a new one yet.
-      if (exitCode !== 0) return false;
-      complete = servers;
+      if (view === undefined || !isResponsible(view)) return false;
+      const all = await Promise.all(poolPorts(view).map((port) => serversAt(port, view, questions)));
+      const changed = all.filter(({ port, processes }) => complete.get(port) !== processes);
+      if (changed.length === 0) return false;
+      // After a start of the agent, the copies are usually complete. A new application has no sessions.
+      if (changed.some(({ port }) => complete.has(port)))
+        report({ [copiesMissing.name]: copiesMissing.value });
+      for (const { port, processes } of changed) {
+        const argv = restoreCopies(ownDebian(view), port);
+        const { exitCode } = await commands.run(argv, { user: 'www-data', timeoutMs, signal });
+        // Otherwise a server has failed meanwhile, or the web server does not use a new one yet.
+        if (exitCode === 0) complete.set(port, processes);
+      }
+      if (changed.some(({ port, processes }) => complete.get(port) !== processes)) return false;
       report({});
       problems.over();
       return false;
@@ -63,19 +69,25 @@ export async function keepSessionCopies(parts: SessionCopiesParts): Promise<void
   await loop.ended;
 }
 
-/**
- * The memcached servers with their processes, as a text to compare. Undefined if there is nothing to do for this node: it is
- * not the first living web node, or there is only one server.
- */
-async function serversIn(view: View, questions: Questions): Promise<string | undefined> {
+/** Whether this node is the first living web node, and there are servers for two copies. */
+function isResponsible(view: View): boolean {
   const first = carriersOf(view, 'web').find(({ verdict }) => verdict === 'alive');
-  const caches = carriersOf(view, 'cache').filter(isReachable);
-  if (first?.record.id !== view.self || caches.length < 2) return undefined;
+  return first?.record.id === view.self && carriersOf(view, 'cache').filter(isReachable).length > 1;
+}
+
+/** The memcached servers with this port. `processes`: a text that changes when one of them leaves, joins or restarts. */
+async function serversAt(
+  port: number,
+  view: View,
+  questions: Questions,
+): Promise<{ readonly port: number; readonly processes: string }> {
   const processes = await Promise.all(
-    caches.map(async ({ record: { id, address } }) => {
-      const answer = await questions.ask({ kind: 'pool', address, port: listen.pool, statistics: true });
-      return [id, answer.ok ? /^STAT pid (\d+)/m.exec(answer.text)?.[1] : 'silent'];
-    }),
+    carriersOf(view, 'cache')
+      .filter(isReachable)
+      .map(async ({ record: { id, address } }) => {
+        const answer = await questions.ask({ kind: 'pool', address, port, statistics: true });
+        return [id, answer.ok ? /^STAT pid (\d+)/m.exec(answer.text)?.[1] : 'silent'];
+      }),
   );
-  return JSON.stringify(processes);
+  return { port, processes: JSON.stringify(processes) };
 }

@@ -12,6 +12,7 @@ import { replaceLostPrimary } from '../../coordinator/decide/lost-primary.ts';
 import type { FailedRole, Placeable } from '../../coordinator/decide/place-input.ts';
 import { endPreviews } from '../../coordinator/decide/previews.ts';
 import { placeRedis } from '../../coordinator/decide/redis.ts';
+import { separateSessions } from '../../coordinator/decide/session-stores.ts';
 import { keepStorage } from '../../coordinator/decide/storage.ts';
 import { tidy } from '../../coordinator/decide/tidy.ts';
 import { startUpdates } from '../../coordinator/decide/updates.ts';
@@ -79,6 +80,7 @@ function decide(parts: LeaderParts, view: View, snapshot: Snapshot): readonly Ch
     ...endPreviews(snapshot, now()),
     ...assignUsers(view, snapshot),
     ...placeRedis(view, snapshot),
+    ...separateSessions(view, snapshot, now()),
     ...settleDatabases(view, snapshot, now()),
     ...databaseChanges(view, snapshot, now()),
     ...replaceLostPrimary(view, snapshot, parts.primaryFails),

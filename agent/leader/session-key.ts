@@ -3,16 +3,10 @@ import { decode } from '../../coordinator/store/codec.ts';
 import { keyOf } from '../../coordinator/store/keys.ts';
 import { hasMark } from '../../roles/model/facts.ts';
 import type { Clock, Decisions, Snapshot } from '../../roles/model/ports.ts';
-import { sessionSecret, sessionsMark } from '../../roles/model/session-key.ts';
+import { noticeSeconds, sessionSecret, sessionsMark } from '../../roles/model/session-key.ts';
 import type { View } from '../../roles/model/view.ts';
 import { holdersOf } from '../identity/secrets/holders.ts';
 import { secretChange } from '../identity/secrets/put.ts';
-
-/**
- * All web nodes must begin to encrypt sessions at the same moment, because they do not find what the others store before and
- * after it. They have this time to load the key.
- */
-const noticeSeconds = 60;
 
 export interface SessionKeyParts {
   readonly clock: Pick<Clock, 'now'>;

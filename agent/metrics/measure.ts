@@ -1,6 +1,6 @@
 import { type Answers, answersIn, answersQuestion } from '../../roles/balancer/cache-counts.ts';
 import { type Traffic, trafficIn, trafficQuestion } from '../../roles/balancer/traffic.ts';
-import { counterQuestions, type PoolCounters, poolCountersIn } from '../../roles/cache/counters.ts';
+import { counterQuestions, type PoolCounters, poolCountersOf } from '../../roles/cache/counters.ts';
 import { countersQuestion, type DatabaseCounters, databaseCountersIn } from '../../roles/db/counters.ts';
 import { lagOf, lagQuestion } from '../../roles/db/state.ts';
 import { paths } from '../../roles/model/paths.ts';
@@ -48,6 +48,7 @@ export async function measure({ files, questions }: MeasureParts, view: View): P
   };
   const balances = roles.includes('balancer');
   const hasDatabase = roles.includes('db');
+  const pools = roles.includes('cache') ? counterQuestions(view).pools : [];
   const [load, meminfo, sizeBytes, freeBytes, traffic, cacheAnswers, pool, database, lag] = await Promise.all(
     [
       loadPerCore(files, facts?.hardware.cores ?? 1),
@@ -56,7 +57,7 @@ export async function measure({ files, questions }: MeasureParts, view: View): P
       files.freeBytes(paths.state),
       read(balances, trafficQuestion, trafficIn),
       read(balances, answersQuestion, answersIn),
-      read(roles.includes('cache'), counterQuestions(view).pool, poolCountersIn),
+      Promise.all(pools.map((question) => questions.ask(question))).then(poolCountersOf),
       hasDatabase ? questions.ask(countersQuestion) : undefined,
       hasDatabase && !isPrimary ? questions.ask(lagQuestion) : undefined,
     ],

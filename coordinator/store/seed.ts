@@ -81,6 +81,7 @@ export function forNewStore(known: Snapshot, voter: NodeId, changes: Undecoded =
 /** The kinds of decisions that do not depend on the machines of a cluster. */
 const lasting: ReadonlySet<KindName | undefined> = new Set<KindName>([
   'settings',
+  'updates',
   'sections',
   'cache',
   'acme',
@@ -91,6 +92,9 @@ const lasting: ReadonlySet<KindName | undefined> = new Set<KindName>([
   'orders',
   'databases',
   'applications',
+  'applicationUsers',
+  'sessionStores',
+  'closures',
   'deployKeys',
   'previews',
 ]);

@@ -1,5 +1,5 @@
-import { listen } from '../model/listen.ts';
-import type { Question } from '../model/observed.ts';
+import type { Answer, Question } from '../model/observed.ts';
+import { poolPorts } from '../model/session-stores.ts';
 import { selfOf, type View } from '../model/view.ts';
 import { pagesDirectory } from './service.ts';
 import { CacheSettings } from './settings.ts';
@@ -12,7 +12,10 @@ const sizeTimeoutMs = 8_000;
  * Questions for the statistics of this node's cache. No plan depends on them. They are asked only when somebody
  * requests the statistics.
  */
-export function counterQuestions(view: View): { readonly pages: Question; readonly pool: Question } {
+export function counterQuestions(view: View): {
+  readonly pages: Question;
+  readonly pools: readonly Question[];
+} {
   const { address } = selfOf(view).record;
   return {
     pages: {
@@ -20,7 +23,7 @@ export function counterQuestions(view: View): { readonly pages: Question; readon
       argv: ['/usr/bin/du', '--summarize', '--block-size=1', pagesDirectory],
       timeoutMs: sizeTimeoutMs,
     },
-    pool: { kind: 'pool', address, port: listen.pool, statistics: true },
+    pools: poolPorts(view).map((port) => ({ kind: 'pool', address, port, statistics: true })),
   };
 }
 
@@ -54,8 +57,27 @@ export interface PoolCounters {
   readonly seconds: number;
 }
 
+/**
+ * Adds up the counters in the answers of all memcached servers of a node. `seconds` is that of the oldest one. Undefined if none
+ * has answered.
+ */
+export function poolCountersOf(answers: readonly Answer[]): PoolCounters | undefined {
+  const all = answers.flatMap((answer) => (answer.ok ? (poolCountersIn(answer.text) ?? []) : []));
+  if (all.length === 0) return undefined;
+  const sum = (name: keyof PoolCounters): number => all.reduce((total, one) => total + one[name], 0);
+  return {
+    items: sum('items'),
+    bytes: sum('bytes'),
+    limitBytes: sum('limitBytes'),
+    hits: sum('hits'),
+    misses: sum('misses'),
+    evicted: sum('evicted'),
+    seconds: Math.max(...all.map(({ seconds }) => seconds)),
+  };
+}
+
 /** Reads the counters by their names in `stats`. Undefined if one of them is missing. */
-export function poolCountersIn(text: string): PoolCounters | undefined {
+function poolCountersIn(text: string): PoolCounters | undefined {
   const stat = new Map(
     [...text.matchAll(/^STAT (\S+) (\d+)\r?$/gm)].map(([, name, value]) => [name, Number(value)]),
   );

@@ -17,10 +17,14 @@ const unknownHardware = {
   init: 'none' as const,
 };
 
-/** The memcached service with the values for this node. */
+/** The memory that each memcached on this node may take. */
+export function poolSizeMiB(view: View, settings: CacheSettings): number {
+  return poolMiB(settings, (selfOf(view).facts?.hardware ?? unknownHardware).memoryMiB);
+}
+
+/** The common memcached with the values for this node. */
 export function poolOf(view: View, settings: CacheSettings): ServiceSpec {
-  const { record, facts } = selfOf(view);
-  return memcached(record.address, poolMiB(settings, (facts?.hardware ?? unknownHardware).memoryMiB));
+  return memcached(selfOf(view).record.address, poolSizeMiB(view, settings));
 }
 
 /** The files of this role. Their text depends only on the settings, the hardware and the decided balancers. */
@@ -57,7 +61,7 @@ export function filesOf(view: View, settings: CacheSettings): FileSpec[] {
     },
     {
       path: poolConfigPath,
-      content: poolConfig(record.address, poolMiB(settings, hardware.memoryMiB)),
+      content: poolConfig(record.address, poolSizeMiB(view, settings)),
       mode: 0o644,
       owner: 'root:root',
       unit: pool.unit,

@@ -1,6 +1,7 @@
 import { fingerprint } from '../model/fingerprint.ts';
 import { listen } from '../model/listen.ts';
-import { selfOf } from '../model/view.ts';
+import type { ServiceSpec } from '../model/service.ts';
+import { selfOf, type View } from '../model/view.ts';
 import type { Role } from '../role.ts';
 import { filesOf, poolOf } from './files.ts';
 import { health } from './health.ts';
@@ -8,6 +9,7 @@ import { leave } from './leave.ts';
 import { packages, wants } from './observed.ts';
 import { plan } from './plan.ts';
 import { nginx, poolUnit, stateDirectory } from './service.ts';
+import { storeFiles, storeServices } from './session-stores.ts';
 import { CacheSettings } from './settings.ts';
 
 /** nginx as a cache between balancers and web servers, and memcached for sessions. */
@@ -26,15 +28,19 @@ export const cache: Role<CacheSettings> = {
   units: [nginx.unit, poolUnit],
   ports: [listen.cache, listen.pool],
   folder: stateDirectory,
-  services: ({ view, settings }) => [nginx, poolOf(view, settings)],
+  services: ({ view, settings }) => servicesOf(view, settings),
   wants: ({ view, settings }) =>
     wants(
       selfOf(view).record.address,
-      filesOf(view, settings).map((file) => file.path),
-      [nginx, poolOf(view, settings)],
+      [...filesOf(view, settings), ...storeFiles(view, settings)].map((file) => file.path),
+      servicesOf(view, settings),
     ),
   plan,
   leave,
   health,
   applied: ({ view, settings }) => fingerprint(filesOf(view, settings)),
 };
+
+function servicesOf(view: View, settings: CacheSettings): readonly ServiceSpec[] {
+  return [nginx, poolOf(view, settings), ...storeServices(view, settings)];
+}

@@ -5,6 +5,7 @@ import type { RoleInput } from '../role.ts';
 import { filesOf, poolOf } from './files.ts';
 import { packages } from './observed.ts';
 import { formerPages, nginx } from './service.ts';
+import { ensureStores, storeFiles } from './session-stores.ts';
 import type { CacheSettings } from './settings.ts';
 
 /** memcached is restarted only when this is necessary: a restart deletes all that it holds. */
@@ -16,6 +17,8 @@ export function plan({ view, settings, observed }: RoleInput<CacheSettings>): St
     ...ensureService(observed, nginx, files),
     ...removeFormerPages(observed),
     ...ensureService(observed, poolOf(view, settings), files, 'restart'),
+    ...ensureFiles(observed, storeFiles(view, settings)),
+    ...ensureStores(view, settings, observed),
   ];
 }
 

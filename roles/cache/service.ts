@@ -60,14 +60,14 @@ const threads = 2;
 const largestItem = '8m';
 
 /** The arguments of the program. Debian's configuration file contains the same arguments, one per line. */
-export function poolArguments(address: string, mib: number): readonly string[] {
+export function poolArguments(address: string, mib: number, port: number = listen.pool): readonly string[] {
   return [
     '-u',
     cacheUser,
     '-l',
     address,
     '-p',
-    String(listen.pool),
+    String(port),
     // No UDP: it has no use here, and strangers could use it for amplification attacks.
     '-U',
     '0',

@@ -14,7 +14,7 @@ export const CacheSettings = z.strictObject({
   poolMiB: sized(64, 1_048_576)
     .default('auto')
     .describe(
-      'Memory for memcached on each node; auto is a sixteenth of the memory. A change restarts memcached on all caches, which ends all sessions.',
+      'The most memory for the sessions of one application on each cache; auto is a sixteenth of the memory. A change restarts memcached on all caches, which ends all sessions.',
     ),
   fileSeconds: z
     .int()

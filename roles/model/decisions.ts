@@ -28,6 +28,14 @@ import { VotersDecision } from './voters.ts';
 const Cluster = z.strictObject({ id: z.string().min(1), generation: z.int().min(1) });
 export type Cluster = z.infer<typeof Cluster>;
 
+/** Each application has its own memcached on every cache. Until then all use the common one. */
+const SessionStoresDecision = z.object({
+  /** When the applications in `moving` change to their own memcached, in seconds since 1970. */
+  from: z.int().min(0),
+  /** The applications that may have sessions in the common memcached. They can still connect to it. */
+  moving: z.array(ApplicationName),
+});
+
 /** A kind of decision. Its name is the name of its field in `Decided`. */
 export interface Kind {
   /** The key in the store, after `/muster/`. If it ends with `/`, there are many values, and the id of each follows. */
@@ -136,6 +144,8 @@ export const kinds = {
   applicationUsers: { path: 'app-users', schema: ApplicationUsers },
   /** By application: the web node that runs its Redis. */
   redis: { path: 'redis/', schema: z.strictObject({ node: NodeId }), id: ApplicationName },
+  /** Absent while all applications keep their sessions in the common memcached. */
+  sessionStores: { path: 'session-stores', schema: SessionStoresDecision },
   /** The latest commands of operators, so that a repeated request does not repeat the change. */
   commands: { path: 'commands/', schema: ExecutedCommand, id: CommandId },
 } as const satisfies Record<string, Kind>;

@@ -38,7 +38,7 @@ export const listen = {
    * it came from.
    */
   origin: 8082,
-  /** memcached, on the node's own address. */
+  /** The common memcached, on the node's own address. It has the sessions of the default site. */
   pool: 11211,
   /**
    * mariadbd, on the node's own address. On the loopback of every web node, this is the port for writes,
@@ -55,4 +55,6 @@ export const listen = {
    * the node that runs its Redis, and on the loopback of every web node.
    */
   redis: 16_000,
+  /** The first port for the memcached of applications, on the address of every cache. Each has its own, by its user id. */
+  sessions: 17_000,
 } as const;

@@ -1,6 +1,12 @@
 /** The secret with the key that encrypts the sessions of all applications, and the time from which they use it. */
 export const sessionSecret = 'sessions';
 
+/**
+ * All web nodes must change the way in which they store sessions at the same moment, because they do not find what the others
+ * store in another way. They have this time to prepare.
+ */
+export const noticeSeconds = 60;
+
 /** Reported in `facts.details.node` by a node that can encrypt sessions. Older versions of muster do not report it. */
 export const sessionsMark = { name: 'sessions', value: 'sealed' } as const;
 

@@ -40,6 +40,7 @@ export const viewedKinds = [
   'previews',
   'applicationUsers',
   'redis',
+  'sessionStores',
   'certificates',
   'orders',
   'acme',

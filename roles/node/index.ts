@@ -16,6 +16,7 @@ import { proofMark } from '../model/proof-mark.ts';
 import { redisMark } from '../model/redis.ts';
 import { rolloutMark } from '../model/rollout.ts';
 import { sessionsMark } from '../model/session-key.ts';
+import { sessionStoresMark } from '../model/session-stores.ts';
 import { signatureMark } from '../model/signature-mark.ts';
 import { testPageMark } from '../model/test-page.ts';
 import { rateMark, trustedMark } from '../model/trusted-proxies.ts';
@@ -62,6 +63,7 @@ export const node: Role<NodeSettings> = {
         redisMark,
         rolloutMark,
         sessionsMark,
+        sessionStoresMark,
         signatureMark,
         testPageMark,
         timeZoneMark,

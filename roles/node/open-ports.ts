@@ -2,6 +2,7 @@ import { withHttpWorkers } from '../model/http-workers.ts';
 import { listen } from '../model/listen.ts';
 import type { RoleName } from '../model/node.ts';
 import { redisInstances } from '../model/redis.ts';
+import { sessionStoresOf } from '../model/session-stores.ts';
 import { carriesOrEnds, selfOf, type View } from '../model/view.ts';
 import { etcdNodesOf } from './standing.ts';
 
@@ -58,13 +59,14 @@ export function openPortsOf(view: View): readonly OpenPort[] {
     view,
     view.nodes.filter((node) => carriesOrEnds(node, 'web')),
   );
-  const redis = redisInstances(view)
-    .filter(({ node }) => node === view.self)
-    .map(({ port }) => ({ port, from: webNodes }));
+  const ofApplications = [
+    ...redisInstances(view).filter(({ node }) => node === view.self),
+    ...(carriesOrEnds(self, 'cache') ? sessionStoresOf(view) : []),
+  ].map(({ port }) => ({ port, from: webNodes }));
   const members = etcdNodesOf(view);
   const peers = members.length > 1 && members.includes(self);
   const store = peers ? [{ port: listen.etcdPeer, from: addresses(view, members) }] : [];
-  return [...store, ...open, ...redis].sort((a, b) => a.port - b.port);
+  return [...store, ...open, ...ofApplications].sort((a, b) => a.port - b.port);
 }
 
 /** The addresses of the nodes, including this node's own, without duplicates and sorted. */

@@ -4,6 +4,7 @@ import { type PortRange, workerPorts } from '../model/http-workers.ts';
 import { listen } from '../model/listen.ts';
 import type { Observed } from '../model/observed.ts';
 import { redisPort } from '../model/redis.ts';
+import { sessionPort } from '../model/session-stores.ts';
 import { lines } from '../model/text.ts';
 import { selfOf, type View } from '../model/view.ts';
 import { vipsOf } from '../model/vip.ts';
@@ -18,17 +19,19 @@ import { firstPacket } from './nft.ts';
 const firstFreePort = 1_024;
 
 const redisPorts: PortRange = { first: redisPort(userIds.first), last: redisPort(userIds.last) };
+const sessionPorts: PortRange = { first: sessionPort(userIds.first), last: sessionPort(userIds.last) };
 
 /**
  * All these ports, except those of the bricks: Linux gives them to outgoing connections too, and GlusterFS tells its clients
  * on which port a brick listens.
  */
-const { bricks: _bricks, redis: _redis, ...single } = listen;
+const { bricks: _bricks, redis: _redis, sessions: _sessions, ...single } = listen;
 const ownPorts: readonly PortRange[] = [
   ...Object.values(single)
     .filter((port) => port >= firstFreePort)
     .map((port) => ({ first: port, last: port })),
   redisPorts,
+  sessionPorts,
   { first: workerPorts(userIds.first).first, last: workerPorts(userIds.last).last },
 ].sort((a, b) => a.first - b.first);
 
@@ -63,7 +66,7 @@ export const outgoingPortsPath = '/proc/sys/net/ipv4/ip_local_port_range';
  * these ports.
  *
  * Applications cannot connect to etcd either: it gives all rights to anyone with the certificate of a node. They reach
- * other applications only through a balancer, as visitors do, and only their own Redis.
+ * other applications only through a balancer, as visitors do, and only their own Redis and memcached.
  */
 export function takenPortRules(view: View, { texts }: Pick<Observed, 'texts'>): string {
   const { applications = [], applicationUsers } = view;
@@ -89,8 +92,10 @@ export function takenPortRules(view: View, { texts }: Pick<Observed, 'texts'>): 
     `    tcp sport != { ${withoutUser} } drop`,
     '  }',
     '  chain to_cluster {',
-    ...users.map((id) => `    meta skuid ${String(id)} tcp dport ${String(redisPort(id))} return`),
-    `    tcp dport { ${innerPorts}, ${textOf(redisPorts)} } reject with tcp reset`,
+    ...users.map(
+      (id) => `    meta skuid ${String(id)} tcp dport { ${serversOf(view, id).join(', ')} } return`,
+    ),
+    `    tcp dport { ${innerPorts}, ${String(listen.pool)}, ${textOf(redisPorts)}, ${textOf(sessionPorts)} } reject with tcp reset`,
     '  }',
     '  chain from_own_ports {',
     '    type filter hook output priority filter; policy accept;',
@@ -102,6 +107,12 @@ export function takenPortRules(view: View, { texts }: Pick<Observed, 'texts'>): 
     '  }',
     '}',
   );
+}
+
+/** The ports of Redis and memcached to which the application with this user id may connect. */
+function serversOf({ sessionStores, applicationUsers }: View, id: number): readonly number[] {
+  const usesCommon = sessionStores?.moving.some((name) => userIdOf(applicationUsers, name) === id) ?? true;
+  return [...(usesCommon ? [listen.pool] : []), redisPort(id), sessionPort(id)];
 }
 
 function textOf({ first, last }: PortRange): string {

@@ -7,6 +7,7 @@ import { ensureOff, ensureService, serviceFingerprint } from '../model/ensure.ts
 import { fingerprint } from '../model/fingerprint.ts';
 import type { Observed } from '../model/observed.ts';
 import type { ServiceSpec } from '../model/service.ts';
+import { startedServices } from '../model/started-services.ts';
 import type { FileSpec, Step } from '../model/step.ts';
 import { lines, ownedBy } from '../model/text.ts';
 import { selfOf, type View } from '../model/view.ts';
@@ -25,7 +26,6 @@ import { fpmCheck, packagesOf } from './service.ts';
 import { sessionEnvironment } from './sessions.ts';
 import type { WebSettings } from './settings.ts';
 import { applicationsOf, extensionPackagesFor, type Site, sitesOf } from './sites.ts';
-import { startedServices } from './started-services.ts';
 
 /**
  * Each application has a PHP-FPM of its own. The workers of one PHP-FPM share the memory of OPcache, and with it the code

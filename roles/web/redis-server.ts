@@ -6,6 +6,7 @@ import { nothingObserved, type Observed } from '../model/observed.ts';
 import { type RedisInstance, redisInstances, redisPrefix, redisUnit } from '../model/redis.ts';
 import { type SecretReference, type SecretText, secretLines } from '../model/secret.ts';
 import type { ServiceSpec } from '../model/service.ts';
+import { startedServices } from '../model/started-services.ts';
 import type { FileSpec, Step } from '../model/step.ts';
 import { lines, ownedBy } from '../model/text.ts';
 import { selfOf, type View } from '../model/view.ts';
@@ -13,7 +14,6 @@ import { separation } from './application-php.ts';
 import { withoutRevisions } from './environment.ts';
 import { redisPassword } from './redis-environment.ts';
 import { accountOf } from './sites.ts';
-import { startedServices } from './started-services.ts';
 
 function configPath(name: ApplicationName): string {
   return `/etc/muster/redis/${name}.conf`;

@@ -25,12 +25,14 @@ final class SessionHandler implements \SessionHandlerInterface, \SessionUpdateTi
      * @param string $secret 32 bytes that only this application has
      * @param list<string> $webs the web servers whose locks are valid. The first one is this machine.
      * @param int $from since when the application uses this handler, in seconds since 1970
+     * @param CachePool|null $common the servers of all applications, while sessions move from there to 'pool'
      */
     public function __construct(
         private readonly CachePool $pool,
         #[\SensitiveParameter] private readonly string $secret,
         private readonly array $webs,
         private readonly int $from,
+        private readonly ?CachePool $common = null,
     ) {
     }
 
@@ -117,7 +119,7 @@ final class SessionHandler implements \SessionHandlerInterface, \SessionUpdateTi
         return 0;
     }
 
-    /** Other applications can list the names in memcached. So the name does not show the id of the session. */
+    /** memcached lists the names for each client. So the name does not show the id of the session. */
     private function keyOf(string $id): string
     {
         return hash_hmac('sha256', $id, $this->secret);
@@ -176,12 +178,19 @@ final class SessionHandler implements \SessionHandlerInterface, \SessionUpdateTi
         return [0, null];
     }
 
-    /** Former versions of muster stored sessions without encryption. They are valid until their time is over. */
+    /**
+     * Former versions of muster stored sessions in the common memcached, and at first without encryption. These are valid until
+     * their time is over.
+     */
     private function former(string $id): string
     {
+        $key = $this->keyOf($id);
+        $sealed = $this->newest($key, $this->common?->copies($key) ?? [])[1];
+        if ($sealed !== null) return $sealed;
         $isOver = time() > $this->from + (int) ini_get('session.gc_maxlifetime');
         if ($isOver || preg_match('/^[a-zA-Z0-9,-]{1,200}$/D', $id) !== 1) return '';
-        return $this->pool->former(ini_get('memcached.sess_prefix') . $id);
+        $name = ini_get('memcached.sess_prefix') . $id;
+        return $this->pool->former($name) ?: $this->common?->former($name) ?? '';
     }
 
     /** The content is valid only for this session and this version. */

@@ -91,6 +91,17 @@ final class CachePool
         return new self(array_combine(explode(',', trim($lines[1])), explode(',', trim($lines[2]))));
     }
 
+    /**
+     * Returns the same lines for the servers of one application. They run on the same machines.
+     *
+     * @param list<string> $lines
+     * @return list<string>
+     */
+    public static function withPort(array $lines, int $port): array
+    {
+        return array_replace($lines, [1 => preg_replace('/:\d+/', ":$port", $lines[1])]);
+    }
+
     /** @param array<string, string> $domains the failure domain of each server, or '', by the server's name */
     public function __construct(private readonly array $domains)
     {

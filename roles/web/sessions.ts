@@ -7,6 +7,7 @@ import { paths } from '../model/paths.ts';
 import { keyPurpose } from '../model/preview.ts';
 import type { SecretReference } from '../model/secret.ts';
 import { sessionSecret } from '../model/session-key.ts';
+import { sessionStoresOf } from '../model/session-stores.ts';
 import type { FileSpec } from '../model/step.ts';
 import { lines, ownedBy } from '../model/text.ts';
 import { carriersOf, isReachable, type NodeView, selfOf, type View } from '../model/view.ts';
@@ -86,22 +87,44 @@ function serverOf({ record }: NodeView): string {
 const defaultPrefix = 'site.';
 
 /**
- * The prefix of an application's sessions in memcached. All applications share the pool and the cookie name PHPSESSID.
- * Without the prefix, a session of one application would be valid in all others. The visitor chooses the rest of the key.
- * No application name contains a dot, so the dot at the end keeps the key inside the application.
+ * The prefix of an application's sessions in memcached. Without it, a session in the common memcached would be valid in all
+ * applications. The visitor chooses the rest of the key. No application name contains a dot, so the dot at the end keeps the
+ * key inside the application.
  */
 export function sessionPrefix(application: ApplicationName): string {
   return `app.${application}.`;
 }
 
-/** The variables that tell PHP the application's key, and from when the application uses it. */
-const variables = { key: 'MUSTER_SESSIONS_KEY', from: 'MUSTER_SESSIONS_FROM' } as const;
+/**
+ * The variables that tell PHP the application's key and the port of its memcached, and from when the application uses each of
+ * them.
+ */
+const variables = {
+  key: 'MUSTER_SESSIONS_KEY',
+  from: 'MUSTER_SESSIONS_FROM',
+  port: 'MUSTER_SESSIONS_PORT',
+  moved: 'MUSTER_SESSIONS_MOVED',
+} as const;
 
-/** These variables. Empty until this node can open the secret. Then sessions are stored as former versions did. */
+/** These variables. Without them, sessions are stored as former versions did. */
 export function sessionEnvironment(
   view: View,
   application: ApplicationName,
-): Readonly<Record<string, SecretReference>> {
+): Readonly<Record<string, string | SecretReference>> {
+  return { ...keyVariables(view, application), ...storeVariables(view, application) };
+}
+
+/** Empty until the application has its own memcached. */
+function storeVariables(view: View, application: ApplicationName): Readonly<Record<string, string>> {
+  const store = sessionStoresOf(view).find(({ name }) => name === application);
+  if (store === undefined || view.sessionStores === undefined) return {};
+  const { from, moving } = view.sessionStores;
+  const moved = moving.includes(application) ? { [variables.moved]: String(from) } : {};
+  return { [variables.port]: String(store.port), ...moved };
+}
+
+/** Empty until this node can open the secret. */
+function keyVariables(view: View, application: ApplicationName): Readonly<Record<string, SecretReference>> {
   const revision = view.secrets?.[sessionSecret];
   if (revision === undefined) return {};
   const secret = { name: sessionSecret, revision };
@@ -127,7 +150,8 @@ ${poolCode}
 ${handlerCode}
 (static function (): void {
     [$key, $from] = [$_SERVER['${variables.key}'] ?? '', (int) ($_SERVER['${variables.from}'] ?? 0)];
-    foreach (['${variables.key}', '${variables.from}'] as $name) {
+    [$port, $moved] = [(int) ($_SERVER['${variables.port}'] ?? 0), (int) ($_SERVER['${variables.moved}'] ?? 0)];
+    foreach (['${Object.values(variables).join("', '")}'] as $name) {
         unset($_SERVER[$name], $_ENV[$name]);
         // An application can disable functions.
         if (function_exists('putenv')) putenv($name);
@@ -137,17 +161,21 @@ ${handlerCode}
     $started = session_status() === PHP_SESSION_ACTIVE;
     if ($started) session_abort();
     ini_set('session.save_handler', 'memcached');
-    ini_set('session.save_path', $lines[1]);
+    $isOwn = $port !== 0 && time() >= $moved;
+    $own = $isOwn ? CachePool::withPort($lines, $port) : $lines;
+    ini_set('session.save_path', $own[1]);
     if (isset($lines[3]) && $key !== '' && time() >= $from && function_exists('stream_socket_client')) {
-        session_set_save_handler(new SessionHandler(CachePool::in($lines), hex2bin($key), explode(',', $lines[3]), $from));
+        $common = $isOwn && $moved !== 0 ? CachePool::in($lines) : null;
+        session_set_save_handler(new SessionHandler(CachePool::in($own), hex2bin($key), explode(',', $lines[3]), $from, $common));
     }
     if ($started) session_start();
 })();
 `;
 
-/** The command that gives each session two copies again. It fails if a server does not answer. */
-export function restoreCopies({ php }: DebianRelease): readonly [string, ...string[]] {
-  const code = `require '${prependPath}'; exit(Muster\\CachePool::in(file('${sessionsPath}'))->restoreCopies() ? 0 : 1);`;
+/** The command that gives each session in the servers with this port two copies again. It fails if a server does not answer. */
+export function restoreCopies({ php }: DebianRelease, port: number): readonly [string, ...string[]] {
+  const pool = `CachePool::in(CachePool::withPort(file('${sessionsPath}'), ${String(port)}))`;
+  const code = `use Muster\\CachePool; require '${prependPath}'; exit(${pool}->restoreCopies() ? 0 : 1);`;
   return [`/usr/bin/php${php}`, '-d', 'memory_limit=-1', '-r', code];
 }
 

@@ -7,6 +7,7 @@ import { ensureOff, ensureService } from '../model/ensure.ts';
 import type { Observed } from '../model/observed.ts';
 import { secretLines } from '../model/secret.ts';
 import type { ServiceSpec } from '../model/service.ts';
+import { startedServices } from '../model/started-services.ts';
 import type { FileSpec, Step } from '../model/step.ts';
 import { lines, ownedBy } from '../model/text.ts';
 import { selfOf, type View } from '../model/view.ts';
@@ -23,7 +24,6 @@ import {
   workerPrefix,
 } from './http-workers.ts';
 import { applicationsOf, type Site } from './sites.ts';
-import { startedServices } from './started-services.ts';
 
 /** A worker of an application on this node. */
 export interface Worker {

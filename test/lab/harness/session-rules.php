@@ -102,6 +102,15 @@ $rules = [
         $isOver = time() - (int) ini_get('session.gc_maxlifetime') - 1;
         return request('eight', null, handler(from: $isOver)) === '' && request('eight', null, handler(from: time())) === 'former';
     },
+    'a session moves from the common memcached to that of its application' => function () use ($servers) {
+        $own = new Server(21224);
+        $moving = fn () => new SessionHandler(poolOf([$own]), str_repeat('a', 32), ['here'], time(), poolOf($servers));
+        request('nine', 'common');
+        $found = [request('nine', 'own', $moving()), request('nine', '', $moving()), request('nine', null, $moving())];
+        $unsealed = request('eight', null, $moving());
+        $own->signal(SIGKILL);
+        return $found === ['common', 'own', ''] && $unsealed === 'former';
+    },
 ];
 $results = array_map(fn (Closure $rule) => $rule(), $rules);
 foreach ($servers as $one) $one->signal(SIGKILL);

@@ -225,8 +225,8 @@ END`,
   *--get-ports) echo 80/tcp ;;
 esac`,
     });
-    const all = '80 443 3306 7700 7700/udp 7701 7703 8080 8081 8082 8084 11211 24007 49152 49153 49154';
-    const tcp = all.replace(' 7700/udp', '').replaceAll(' ', ',');
+    const all = '80 443 3306 7700 7700/udp 7701 7703 8080-8082 8084 11211 16000-17605 24007 49152-49154';
+    const tcp = all.replace(' 7700/udp', '').replaceAll(' ', ',').replaceAll('-', ':');
     const open = [
       `-A user -p tcp -m multiport --dports ${tcp} -j ACCEPT`,
       '-A user -p udp -m udp --dport 7700 -j ACCEPT',
@@ -242,7 +242,7 @@ esac`,
       {
         what: 'ufw with some open ports',
         stubs: { ...ufw, ...iptables('-A user -p tcp -m multiport --dports 80,443,7700:9000 -j ACCEPT') },
-        closed: '3306 7700/udp 11211 24007 49152 49153 49154',
+        closed: '3306 7700/udp 11211 16000-17605 24007 49152-49154',
         next: 'ufw allow',
       },
       {
@@ -253,8 +253,11 @@ esac`,
       },
       {
         what: 'nftables',
-        stubs: nft('tcp dport { 22, 80, 443, 7000-8079 } ct state new accept', 'counter drop'),
-        closed: '3306 7700/udp 8080 8081 8082 8084 11211 24007 49152 49153 49154',
+        stubs: nft(
+          'tcp dport { 22, 80, 443, 7000-8080, 49152, 49153, 49154 } ct state new accept',
+          'counter drop',
+        ),
+        closed: '3306 7700/udp 8080-8082 8084 11211 16000-17605 24007',
         next: 'add these rules to the input chain',
       },
       {

@@ -1,9 +1,13 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { userIds } from '../../../../roles/model/application-user.ts';
 import { redisPort } from '../../../../roles/model/redis.ts';
+import { sessionPort } from '../../../../roles/model/session-stores.ts';
 import { type AttackResult, attack, attackFrom, type Targets } from '../../harness/attack.ts';
+import { hostedPage } from '../../harness/hosted-page.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { clusterOf } from '../../harness/join.ts';
 import { muster } from '../../harness/operator.ts';
+import { Session } from '../../harness/sessions.ts';
 
 const settleMs = 180_000;
 const deployMs = 150_000;
@@ -26,6 +30,15 @@ $written = [
 if (in_array(false, $written, true)) { http_response_code(500); print_r($written); print_r(error_get_last()); }
 else echo 'written';
 `;
+
+/** Raises the limit of each memcached that the application uses, and stores 512 MiB there. */
+const flood = `<?php
+foreach (explode(',', ini_get('session.save_path')) as $server) {
+    $stream = stream_socket_client("tcp://$server");
+    fwrite($stream, "flush_all noreply\\r\\ncache_memlimit 4096 noreply\\r\\n");
+    $value = str_repeat('x', 262144);
+    for ($n = 0; $n < 2048 && @fwrite($stream, "set k$n 0 0 262144 noreply\\r\\n$value\\r\\n"); $n += 1);
+}`;
 
 /** The content of files that only the pages of one application may show. */
 const secret = 'a file of the victim';
@@ -86,6 +99,7 @@ describe('two applications', () => {
   /** Everything of an application on a machine, and the data of the cluster that contains it. */
   const targetsOn = async (machine: LabMachine, name: string): Promise<Targets> => {
     const folders = [`/var/lib/muster/apps/${name}`, `${shared}/${name}`, `/srv/muster/files/apps/${name}`];
+    const id = Number((await listed(machine, 'id', '-u', `app-${name}`))[0]);
     return {
       paths: [
         ...(await listed(machine, 'find', ...folders, '-not', '-type', 'l')),
@@ -109,10 +123,12 @@ describe('two applications', () => {
         '/run/dbus/system_bus_socket',
       ],
       ports: [
-        ...nodes.flatMap(({ address }) => [8080, 8081, 8082].map((port) => `${address}:${String(port)}`)),
+        ...nodes.flatMap(({ address }) =>
+          [8080, 8081, 8082, 11_211, sessionPort(id)].map((port) => `${address}:${String(port)}`),
+        ),
         '127.0.0.1:8083',
         '127.0.0.1:7702',
-        `127.0.0.1:${String(redisPort(Number((await listed(machine, 'id', '-u', `app-${name}`))[0])))}`,
+        `127.0.0.1:${String(redisPort(id))}`,
       ],
       processes: await listed(machine, 'pgrep', '-u', `app-${name}`),
       database: name,
@@ -139,6 +155,7 @@ describe('two applications', () => {
       expect(own.done).toContain(`write ${shared}/victim/uploads`);
       expect(own.done).toContain('read /dev/shm/victim');
       expect(own.done).toContain(`connect ${targets.ports.at(-1) ?? ''}`);
+      expect(own.done).toContain(`connect ${node.address}:${String(sessionPort(userIds.first))}`);
       expect(own.done).toContain('database victim');
       expect(own.done).toContain('shared memory 77');
       expect(own.done.filter((one) => one.startsWith('signal '))).not.toEqual([]);
@@ -161,6 +178,21 @@ describe('two applications', () => {
     await deploy('thief', { 'targets.json': JSON.stringify(targets) }, [release]);
     const result = JSON.parse(await b1.readFile(`${shared}/thief/uploads/result`)) as AttackResult;
     expect(result).toEqual({ user: 'app-thief', done: [] });
+  });
+
+  test('an application that fills its memcached ends no session of another, and takes only its own memory', async () => {
+    const count = '<?php session_start(); echo $_SESSION["n"] = ($_SESSION["n"] ?? 0) + 1;';
+    await deploy('victim', { 'count.php': count, notes: secret });
+    await deploy('thief', { 'flood.php': flood });
+    const visitor = new Session({ address: b1.address, host: 'victim.example', path: '/count.php' });
+    await visitor.visit();
+    await hostedPage(b1.address, 'thief.example', '/flood.php');
+    await visitor.visit();
+    expect([visitor.visits, visitor.lost]).toEqual([2, 0]);
+    for (const node of nodes) {
+      const argv = ['systemctl', 'show', '--value', '--property=NRestarts', 'muster-sessions-thief'];
+      expect(await listed(node, ...argv), 'the kernel has ended the server').not.toEqual(['0']);
+    }
   });
 
   describe('a link that an application creates', () => {

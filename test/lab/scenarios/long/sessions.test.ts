@@ -100,7 +100,7 @@ describe('sessions on three caches', () => {
     async (name) => {
       for (const command of [['kill', '--signal=KILL'], ['restart']]) {
         await during(`memcached on ${name}, ${command.join(' ')}`, async () => {
-          await lab.machine(name).exec(['systemctl', ...command, 'memcached']);
+          await lab.machine(name).exec(['systemctl', ...command, 'muster-sessions-counter']);
           await waitForCopies(caches, visitors, settleMs);
         });
       }

@@ -56,6 +56,7 @@ test('a new machine gets the decisions of a lost cluster, without those about it
   const former = seedSnapshot({
     cluster: { id: 'cmmmmmmmmmmmm', generation: 2 },
     settings: { web: 7 },
+    applicationUsers: { shop: 60_600 },
     nodes: [lost],
     deaths: { [lost.id]: { at: '2026-01-01T00:00:00.000Z' } },
     database: { primary: lost.id, since: '2026-01-01T00:00:00.000Z' },
@@ -65,6 +66,7 @@ test('a new machine gets the decisions of a lost cluster, without those about it
   expect(restored).toMatchObject({
     cluster: { id: 'cmmmmmmmmmmmm', generation: 3 },
     settings: { web: 7 },
+    applicationUsers: { shop: 60_600 },
     nodes: [own],
     deaths: {},
     voters: { members: [own.id], recovered: 1 },

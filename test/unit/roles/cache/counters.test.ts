@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { pageBytesIn, pageLimitOf, poolCountersIn } from '../../../../roles/cache/counters.ts';
+import { pageBytesIn, pageLimitOf, poolCountersOf } from '../../../../roles/cache/counters.ts';
+import type { Answer } from '../../../../roles/model/observed.ts';
 import { viewOf } from '../../../support/sketches.ts';
 
 describe('memcached’s counters', () => {
@@ -16,8 +17,15 @@ describe('memcached’s counters', () => {
     'END',
   ];
 
+  const said = (all: readonly string[]): Answer => ({ ok: true, status: 200, text: all.join('\r\n') });
+
+  it('are added up for all servers that answer', () => {
+    const answers = [said(stats), { ok: false, error: 'refused' } as const, said(stats)];
+    expect(poolCountersOf(answers)).toMatchObject({ items: 82, evicted: 6, seconds: 3600 });
+  });
+
   it('are read by their names', () => {
-    expect(poolCountersIn(stats.join('\r\n'))).toEqual({
+    expect(poolCountersOf([said(stats)])).toEqual({
       items: 41,
       bytes: 2048,
       limitBytes: 67_108_864,
@@ -30,7 +38,7 @@ describe('memcached’s counters', () => {
 
   it.each(['curr_items', 'limit_maxbytes', 'evictions'])('are undefined without %s', (name) => {
     const without = stats.filter((line) => !line.includes(name));
-    expect(poolCountersIn(without.join('\r\n'))).toBeUndefined();
+    expect(poolCountersOf([said(without)])).toBeUndefined();
   });
 });
 

@@ -1,5 +1,5 @@
-import type { Observed } from '../model/observed.ts';
-import type { ServiceSpec } from '../model/service.ts';
+import type { Observed } from './observed.ts';
+import type { ServiceSpec } from './service.ts';
 
 /**
  * The services of applications that were started on this node, also those of removed applications. `prefix`: how their units
