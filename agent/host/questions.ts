@@ -78,6 +78,8 @@ function answerTo(question: Question, signal: AbortSignal): Promise<Answer> {
       return askProgram(question, signal);
     case 'port':
       return askPort(question, signal);
+    case 'greeting':
+      return askGreeting(question, signal);
     case 'pool':
       return askPool(question, signal);
     case 'sql':
@@ -141,6 +143,22 @@ async function shakeHands(socket: Socket, { certificate, key }: KeyPairFiles): P
   await once(secure, 'secureConnect');
   secure.destroySoon();
   await once(secure, 'close');
+}
+
+/** The kernel also accepts connections for a program that is frozen. So only the first bytes show that the server works. */
+async function askGreeting(
+  { address, port, connectMs }: Extract<Question, { kind: 'greeting' }>,
+  signal: AbortSignal,
+): Promise<Answer> {
+  const connection = connect({ host: address, port, signal });
+  try {
+    await once(connection, 'connect', { signal: AbortSignal.timeout(connectMs) });
+    await once(connection, 'readable');
+    if (connection.readableLength > 0) return { ok: true, status: 200, text: '' };
+    return { ok: false, error: `the service at ${address}:${String(port)} has closed the connection` };
+  } finally {
+    connection.destroy();
+  }
 }
 
 /** Asks memcached for its version or its statistics, over a new connection. */
@@ -242,6 +260,7 @@ function whomOf(question: Question): string {
     case 'program':
       return question.argv.join(' ');
     case 'port':
+    case 'greeting':
       return `port ${String(question.port)} of ${question.address}`;
     case 'pool':
       return `memcached at ${question.address}`;

@@ -31,15 +31,19 @@ const places = {
   web: `:${listen.web}${releaseWordPath}`,
 };
 
-/** One request for each role that can be checked from another machine. */
+/**
+ * One request for each role that can be checked from another machine. Without such a role, the database is asked: a silent agent
+ * alone must not move the primary.
+ */
 function questionsTo({ record: { address }, roles }: NodeView): readonly Question[] {
-  return Object.entries(places)
-    .filter(([role]) => roles.some((carried) => carried === role))
-    .map(([, place]) => ({
-      kind: 'http',
-      url: `http://${address}${place}`,
-      headers: { host: healthHost },
-      connectMs,
-      timeoutMs,
-    }));
+  const checked = Object.entries(places).filter(([role]) => roles.some((carried) => carried === role));
+  if (checked.length === 0 && roles.includes('db'))
+    return [{ kind: 'greeting', address, port: listen.database, connectMs, timeoutMs }];
+  return checked.map(([, place]) => ({
+    kind: 'http',
+    url: `http://${address}${place}`,
+    headers: { host: healthHost },
+    connectMs,
+    timeoutMs,
+  }));
 }

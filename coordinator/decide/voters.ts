@@ -128,9 +128,15 @@ function decisionOf(view: View): VotersDecision {
   return view.voters ?? { members: votersOf(view).map(({ record }) => record.id) };
 }
 
-/** Whether a node that prepares itself is still wanted as a voter. */
-function isNeeded(input: VotersInput, node: NodeId): boolean {
-  return lacksVoters(input) && able(input).some(({ record }) => record.id === node);
+/**
+ * Whether a node that prepares itself is still wanted as a voter. If no other node can take its place, it may be silent until it
+ * is dead: a single voter restarts its etcd at the beginning and at the end of each preparation.
+ */
+function isNeeded(input: VotersInput, id: NodeId): boolean {
+  const node = staying(input).find(({ record }) => record.id === id);
+  if (node === undefined || node.verdict === 'dead' || !lacksVoters(input) || !isFit(input, node))
+    return false;
+  return isReachable(node) || preparation(input, decisionOf(input.view)) === undefined;
 }
 
 function wanted(input: VotersInput): number {
@@ -212,7 +218,7 @@ function growth(input: VotersInput): VoterStep | undefined {
   const { node: id, added } = decision.joining;
   const node = view.nodes.find(({ record }) => record.id === id);
   const name = nameOf(view, id);
-  if (node === undefined) return undefined;
+  if (node === undefined || !isReachable(node)) return undefined;
   if (added) {
     const learner = members.find((member) => member.learner);
     if (learner?.started !== true || !hasMemberState(view, node, 'running')) return undefined;

@@ -50,6 +50,14 @@ export type Question =
       readonly timeoutMs: number;
       readonly tls?: KeyPairFiles;
     }
+  /** Whether a server that speaks first, such as MariaDB, sends anything. `connectMs` limits the time until the connection. */
+  | {
+      readonly kind: 'greeting';
+      readonly address: string;
+      readonly port: number;
+      readonly connectMs: number;
+      readonly timeoutMs: number;
+    }
   /** memcached at an address. The text of the answer is its version, or all lines of its `stats`. */
   | {
       readonly kind: 'pool';

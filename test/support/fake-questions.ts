@@ -39,6 +39,7 @@ function keyOf(question: Question): string {
     case 'program':
       return question.argv.join(' ');
     case 'port':
+    case 'greeting':
       return `port ${question.address}:${String(question.port)}`;
     case 'pool':
       return `pool ${question.address}`;

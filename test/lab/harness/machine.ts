@@ -4,6 +4,7 @@ import { cut, loss, mend } from '../commands/links.ts';
 import { type CommandResult } from '../core/run.ts';
 import { machineIn, needState } from '../core/state.ts';
 import { freeze, thaw } from '../host/freezer.ts';
+import { discardUnsynced } from '../host/mounts.ts';
 import { changeAddress, changeAddressAtStart } from '../machine/change-address.ts';
 import { clone } from '../machine/clone.ts';
 import { get, put } from '../machine/copy.ts';
@@ -26,6 +27,8 @@ export interface LabMachine {
   state(): Promise<Running>;
   /** Simulates a power loss. */
   kill(): Promise<void>;
+  /** After `kill`: loses the page cache of `/srv` too. A machine with its own kernel has lost it already. */
+  loseCache(): Promise<void>;
   /** Stops all services in order, and switches the machine off. */
   shutDown(): Promise<void>;
   /** Boots the machine again. */
@@ -61,6 +64,7 @@ export const machineOf = (name: string, address: string): LabMachine => {
     readFile: async (path) => (await strict(['cat', path])).stdout,
     state: () => runningOf(name),
     kill: async () => kill(machineIn(await needState(), name)),
+    loseCache: () => discardUnsynced(name),
     shutDown: () => shutDown(name),
     start: async () => {
       const state = await needState();

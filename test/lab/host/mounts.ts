@@ -45,6 +45,17 @@ export const mountDisk = async (name: string, diskBytes: number): Promise<void> 
   await run('mount', '-o', 'loop', image, disk);
 };
 
+/**
+ * Discards everything that programs have written to the data disk without a sync, and mounts it again. xfstests simulate a
+ * power loss in the same way. The machine must be off.
+ */
+export const discardUnsynced = async (name: string): Promise<void> => {
+  const { image, disk } = placesOf(name);
+  await run('xfs_io', '-x', '-c', 'shutdown', disk);
+  await run('umount', disk);
+  await run('mount', '-o', 'loop', image, disk);
+};
+
 /** Unmounts a machine's file systems on the host, so that its own kernel can mount them. */
 export const unmountMachine = async (name: string): Promise<void> => {
   const { root, disk, upper, work } = placesOf(name);

@@ -6,6 +6,9 @@ import { primaryOn } from '../../harness/primary.ts';
 /** A power loss of such a machine also loses what its kernel has not written to disk. */
 const emulated = { init: 'kernel', memBytes: 3 * 2 ** 30, cpus: 2 } as const;
 
+/** With more, the emulated machine needs minutes to catch up. */
+const rowsPerSecond = 20;
+
 const cuts = Array.from({ length: 20 }, (_, index) => index + 1);
 
 /**
@@ -29,7 +32,8 @@ describe('the primary has its own kernel, and loses power with its page cache du
 
   test.each(cuts)('power cut %i: no acknowledged row is lost', async () => {
     await stage.movePrimary((machine) => machine === b2);
-    const writing = await stage.startWrites(b2);
+    const writing = await stage.startWrites(stage.b1, rowsPerSecond);
+    expect(await primaryOn(stage.b1)).toBe(b2.name);
     await b2.kill();
     await eventually('another node is the primary', async () => (await primaryOn(stage.b1)) !== b2.name, {
       deadlineMs: moveMs,

@@ -135,6 +135,27 @@ describe('a program', () => {
   });
 });
 
+describe('greeting', () => {
+  it.each<[string, (socket: Socket) => void, boolean]>([
+    ['sends bytes', (socket) => socket.end('hello'), true],
+    ['closes the connection', (socket) => socket.end(), false],
+    ['is silent', (socket) => socket.resume(), false],
+  ])('of a server that %s', async (_, onConnection, ok) => {
+    await using server = createSocketServer(onConnection).listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    const { address, port } = server.address() as AddressInfo;
+    const timeoutMs = ok ? 30_000 : 500;
+    const answer = await systemQuestions.ask({
+      kind: 'greeting',
+      address,
+      port,
+      connectMs: timeoutMs,
+      timeoutMs,
+    });
+    expect(answer.ok).toBe(ok);
+  });
+});
+
 describe('port', () => {
   it('is open if a connection is accepted', async () => {
     const address = '127.0.0.1';

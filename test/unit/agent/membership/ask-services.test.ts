@@ -12,7 +12,8 @@ const web = `${place}:8081/.well-known/muster/release`;
 test.each<{ what: string; roles: NodeView['roles']; asked: readonly string[] }>([
   { what: 'both roles', roles: ['balancer', 'web'], asked: [balancer, web] },
   { what: 'a web server', roles: ['web'], asked: [web] },
-  { what: 'no role that can be checked', roles: ['db'], asked: [] },
+  { what: 'only a database', roles: ['db'], asked: [`port ${address}:3306`] },
+  { what: 'no role that can be checked', roles: ['storage'], asked: [] },
 ])('a node with $what is asked there, and any answer counts', async ({ roles, asked }) => {
   const view = viewOf({ ordinal: 1 }, { ordinal: 2, roles });
   const silent = new FakeQuestions();

@@ -270,6 +270,16 @@ describe('the voters', () => {
     expect(cluster.settle()).toEqual(['123']);
   });
 
+  it('wait for a silent node that prepares itself, until it is late, if it is the only choice', () => {
+    const cluster = grown(4);
+    cluster.set(1, { verdict: 'dead' });
+    const step = cluster.next();
+    if (step?.does === 'decide') cluster.voters = step.voters;
+    cluster.set(4, { verdict: 'unreachable' });
+    expect(cluster.next()).toMatchObject({ id: 'voters.changed' });
+    expect(cluster.late).toEqual([4]);
+  });
+
   it('always end in a stable state, and can decide after every step', () => {
     const verdicts = ['alive', 'unreachable', 'dead'] as const;
     const event = fc.record({

@@ -1,0 +1,65 @@
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import type { DatabaseFault } from '../../../campaign/database-faults.ts';
+import { playFault } from '../../../campaign/databases.ts';
+import { DbCluster, settleMs } from '../../harness/db-cluster.ts';
+import type { LabMachine } from '../../harness/index.ts';
+import { powerOn } from '../../harness/operator.ts';
+import { useOwnDisk, useOwnDiskForDecisions } from '../../harness/own-disk.ts';
+import { waitForVoters } from '../../harness/voters.ts';
+
+async function cutPower(machines: readonly LabMachine[]): Promise<void> {
+  await Promise.all(machines.map((machine) => machine.kill().then(() => machine.loseCache())));
+}
+
+const ofPrimary: DatabaseFault = {
+  id: 'the primary',
+  expected: 'replaced',
+  begin: ({ primary }) => cutPower([primary]),
+  end: ({ all }) => powerOn(all),
+};
+
+const ofAll: DatabaseFault = {
+  id: 'all machines',
+  expected: 'any',
+  begin: ({ all }) => cutPower(all),
+  end: ({ all }) => powerOn(all),
+  endsApplication: true,
+};
+
+const times = (count: number, fault: DatabaseFault): (readonly [string, number, DatabaseFault])[] =>
+  Array.from({ length: count }, (_, index) => [fault.id, index + 1, fault] as const);
+
+/**
+ * The databases and the decisions are on a disk that loses all that was not synced. `power-cuts` loses the cache of a whole
+ * kernel, but needs minutes for each cut.
+ */
+describe('machines lose power and the page cache of their data disk during writes', () => {
+  let stage: DbCluster;
+
+  beforeAll(async () => {
+    const prepare = (machine: LabMachine): Promise<void> =>
+      useOwnDisk(machine).then(() => useOwnDiskForDecisions(machine));
+    stage = await DbCluster.open({ prepare });
+    await waitForVoters(stage.all, settleMs);
+  });
+
+  afterAll(async () => stage.lab.close());
+
+  afterEach(async () => stage.endLoads());
+
+  test('only what was synced is on the disk afterwards', async () => {
+    const machine = stage.otherThan(await stage.waitUntilReady());
+    await machine.exec(['sh', '-c', 'echo kept | dd of=/srv/synced conv=fsync; echo lost >/srv/cached']);
+    await cutPower([machine]);
+    await machine.start();
+    const { stdout } = await machine.exec(['cat', '/srv/synced', '/srv/cached'], { reject: false });
+    expect(stdout.trim()).toBe('kept');
+  });
+
+  test.each([...times(20, ofPrimary), ...times(5, ofAll)])(
+    '%s, cut %i: no acknowledged row is lost, and the cluster heals',
+    async (_id, _number, fault) => {
+      await playFault(stage, fault, 0, { next: () => 0 });
+    },
+  );
+});
