@@ -38,6 +38,9 @@ const giveUpAfterMs = 10_000;
 /** How long replicas that did not acknowledge writes may take to answer when the primary is lost. */
 const othersMs = 1_000;
 
+/** How often the new primary is asked for its position before a state is stored. That takes as long as five questions. */
+const mostLooks = 5;
+
 /** The pause between two checks of a server that is not in the required state yet. */
 const pauseMs = 50;
 
@@ -163,15 +166,18 @@ export class Failover {
   }
 
   /**
-   * The new primary usually has all writes of the former one already. Then the move is complete with one state less.
+   * The new primary usually has all writes of the former one within milliseconds. Then the move is complete with one state
+   * less.
    */
   async #closed(snapshot: Snapshot, heir: Heir): Promise<Change> {
     const { to, at } = heir;
     const { servers, clock } = this.#parts;
-    const { position } = await servers.look(to);
-    return position !== undefined && holdsAll(position, at)
-      ? completeMove(this.#view(), snapshot, { now: clock.now(), at })
-      : noteClosed(this.#view(), snapshot, heir);
+    for (let looks = 0; looks < mostLooks; looks += 1) {
+      const { position } = await servers.look(to);
+      if (position === undefined) break;
+      if (holdsAll(position, at)) return completeMove(this.#view(), snapshot, { now: clock.now(), at });
+    }
+    return noteClosed(this.#view(), snapshot, heir);
   }
 
   /**
@@ -186,7 +192,7 @@ export class Failover {
     await source.refresh();
     // Another node was faster. The next step follows from the state that it wrote.
     if (!committed) return;
-    await journal.tell({ kind: 'info', role: 'db', id, sentence: sentences.join('; ') });
+    void journal.tell({ kind: 'info', role: 'db', id, sentence: sentences.join('; ') });
     const known = decode(source.snapshot());
     const { database } = known;
     if (database === undefined || database.move !== undefined) return;

@@ -9,6 +9,7 @@ import {
   type Interruption,
   interrupt,
   interruptionsHead,
+  isDue,
   sayInterruptions,
 } from './interruptions.ts';
 import { putManualConfig } from './minimal-pair.ts';
@@ -34,7 +35,8 @@ export async function benchGalera(runs = 30): Promise<void> {
   await databases.settle();
   const cases = faults.map((fault) => ({ fault, seen: [] as Interruption[] }));
   for (let run = 0; run < runs; run += 1) {
-    for (const { fault, seen } of cases) seen.push(await interrupt(databases, { client, primary }, fault));
+    for (const { fault, seen } of cases.filter((one) => isDue(one.fault, run)))
+      seen.push(await interrupt(databases, { client, primary }, fault));
   }
   say(interruptionsHead);
   for (const { fault, seen } of cases) sayInterruptions(`${fault.id}, Galera`, seen);

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { machineFaults } from '../campaign/database-faults.ts';
+import { type MachineFault, machineFaults } from '../campaign/database-faults.ts';
 import { type Account, summaryOf } from '../lab/harness/db-cluster.ts';
 import { missingOn } from '../lab/harness/db-servers.ts';
 import type { LabMachine } from '../lab/harness/index.ts';
@@ -49,6 +49,11 @@ export interface Interruption {
 export const faults = machineFaults.filter(({ id }) =>
   ['server-killed', 'power-loss', 'cut-off'].includes(id),
 );
+
+/** Whether a fault is played in this run. The two faults of a whole machine take turns. */
+export function isDue({ id }: MachineFault, run: number): boolean {
+  return id !== (run % 2 === 0 ? 'cut-off' : 'power-loss');
+}
 
 let lastRun = 0;
 

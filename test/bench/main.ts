@@ -18,11 +18,11 @@ import { benchSql } from './sql.ts';
 import { benchTakeover } from './takeover.ts';
 import { benchThroughVip } from './through-vip.ts';
 import { benchThroughput } from './throughput.ts';
-import { benchWriteGap } from './write-gap.ts';
+import { benchSwitchover, benchWriteGap } from './write-gap.ts';
 
 /**
- * `npm run bench -- [PART …] [--runs N]` measures the values of docs/benchmarks.md: these parts, or all of them. Most
- * parts take less than 30 minutes, write-gap about 70. Fewer runs than the default are only good for a test. membership
+ * `npm run bench -- [PART …] [--runs N]` measures the values of docs/benchmarks.md: these parts, or all of them. Each
+ * part takes less than 40 minutes. Fewer runs than the default are only good for a test. membership
  * also has the options [--stage NAME …] [--minutes N] [--cut-minutes N].
  */
 const parts: Readonly<Record<string, (runs?: number) => Promise<void>>> = {
@@ -45,6 +45,7 @@ const parts: Readonly<Record<string, (runs?: number) => Promise<void>>> = {
   deploy: benchDeploy,
   sql: benchSql,
   'write-gap': benchWriteGap,
+  switchover: benchSwitchover,
   galera: benchGalera,
   files: benchFiles,
   'files-three': benchFilesOfThree,

@@ -14,57 +14,64 @@ import {
   type Interruption,
   interrupt,
   interruptionsHead,
+  isDue,
   sayInterruptions,
 } from './interruptions.ts';
 import { type Move, switchByHand } from './switchover-by-hand.ts';
 
 interface Case {
   readonly fault: MachineFault;
-  /** Whether the leader runs on the machine of the primary. */
+  /** Whether the leader runs on the machine of the primary. Only a fault of the whole machine affects it. */
   readonly leader: boolean;
   readonly seen: Interruption[];
 }
 
 /**
- * Measures how long 500 writes a second are interrupted when the primary fails, alone or together with the leader, and
- * when it is moved: by muster, and by a script while all agents are stopped.
+ * Measures how long 500 writes a second are interrupted when the primary fails, alone or together with the leader. The runs of
+ * a lost machine are divided between a power loss and a lost network.
  */
 export async function benchWriteGap(runs = 30): Promise<void> {
-  const stage = await DbCluster.open({ prepare: receiveWithoutSync });
+  const { stage, databases } = await open();
   await using _lab = stage.lab;
-  await waitForVoters(stage.all, settleMs);
-  const databases: Databases = {
-    machines: stage.all,
-    port: writesPort,
-    account: stage.account,
-    settle: async () => {
-      await stage.waitUntilReady();
-      await stage.waitUntilEqual();
-    },
-  };
-  // Only a fault of the whole machine also affects its agent.
   const cases = faults.flatMap((fault): Case[] =>
     [false, ...(fault.expected === 'replaced' ? [true] : [])].map((leader) => ({ fault, leader, seen: [] })),
   );
   for (let run = 0; run < runs; run += 1) {
-    for (const { fault, leader, seen } of cases) {
+    for (const { fault, leader, seen } of cases.filter((one) => isDue(one.fault, run))) {
       const primary = await placePrimary(stage, leader);
       const client = stage.all.find((one) => one !== primary) ?? stage.b1;
       const measured = fault.id === 'power-loss' ? { ...databases, untilReplica } : databases;
       seen.push(await interrupt(measured, { client, primary }, fault));
     }
   }
-  const { byMuster, byHand } = await movePrimary(stage, databases, runs);
   say(interruptionsHead);
   for (const { fault, leader, seen } of cases)
     sayInterruptions(`${fault.id}${leader ? ' of the leader, too' : ''}`, seen);
+  const back = cases.flatMap(({ seen }) => seen.flatMap(({ backMs }) => backMs ?? []));
+  say(`\n${tableHead}`);
+  say(row('from power on until the former primary replicates', figure(back.map((ms) => ms / 1_000)), 's'));
+}
+
+/** Measures the same when the primary is moved: by muster, and by a script while all agents are stopped. */
+export async function benchSwitchover(runs = 30): Promise<void> {
+  const { stage, databases } = await open();
+  await using _lab = stage.lab;
+  const { byMuster, byHand } = await movePrimary(stage, databases, runs);
+  say(interruptionsHead);
   sayInterruptions('switchover', byMuster);
   sayInterruptions('switchover by hand', byHand);
   const [ours, theirs] = [byMuster, byHand].map((seen) => figure(seen.map(({ gapMs }) => gapMs)).median);
-  say(`\nThe gap of a switchover is ${((ours ?? 0) / (theirs ?? 0)).toFixed(2)} times the one by hand.\n`);
-  const back = cases.flatMap(({ seen }) => seen.flatMap(({ backMs }) => backMs ?? []));
-  say(tableHead);
-  say(row('from power on until the former primary replicates', figure(back.map((ms) => ms / 1_000)), 's'));
+  say(`\nThe gap of a switchover is ${((ours ?? 0) / (theirs ?? 0)).toFixed(2)} times the one by hand.`);
+}
+
+async function open(): Promise<{ readonly stage: DbCluster; readonly databases: Databases }> {
+  const stage = await DbCluster.open({ prepare: receiveWithoutSync });
+  await waitForVoters(stage.all, settleMs);
+  const settle = async (): Promise<void> => {
+    await stage.waitUntilReady();
+    await stage.waitUntilEqual();
+  };
+  return { stage, databases: { machines: stage.all, port: writesPort, account: stage.account, settle } };
 }
 
 function untilReplica(machine: LabMachine): Promise<true> {
