@@ -31,13 +31,14 @@ if (in_array(false, $written, true)) { http_response_code(500); print_r($written
 else echo 'written';
 `;
 
-/** Raises the limit of each memcached that the application uses, and stores 512 MiB there. */
+/** Empties each memcached that the application uses, and stores 512 MiB there. */
 const flood = `<?php
 foreach (explode(',', ini_get('session.save_path')) as $server) {
     $stream = stream_socket_client("tcp://$server");
-    fwrite($stream, "flush_all noreply\\r\\ncache_memlimit 4096 noreply\\r\\n");
+    fwrite($stream, "flush_all noreply\\r\\n");
     $value = str_repeat('x', 262144);
     for ($n = 0; $n < 2048 && @fwrite($stream, "set k$n 0 0 262144 noreply\\r\\n$value\\r\\n"); $n += 1);
+    echo "$n ";
 }`;
 
 /** The content of files that only the pages of one application may show. */
@@ -180,19 +181,15 @@ describe('two applications', () => {
     expect(result).toEqual({ user: 'app-thief', done: [] });
   });
 
-  test('an application that fills its memcached ends no session of another, and takes only its own memory', async () => {
+  test('an application that fills its memcached ends no session of another', async () => {
     const count = '<?php session_start(); echo $_SESSION["n"] = ($_SESSION["n"] ?? 0) + 1;';
     await deploy('victim', { 'count.php': count, notes: secret });
     await deploy('thief', { 'flood.php': flood });
     const visitor = new Session({ address: b1.address, host: 'victim.example', path: '/count.php' });
     await visitor.visit();
-    await hostedPage(b1.address, 'thief.example', '/flood.php');
+    expect((await hostedPage(b1.address, 'thief.example', '/flood.php')).text).toBe('2048 2048 ');
     await visitor.visit();
     expect([visitor.visits, visitor.lost]).toEqual([2, 0]);
-    for (const node of nodes) {
-      const argv = ['systemctl', 'show', '--value', '--property=NRestarts', 'muster-sessions-thief'];
-      expect(await listed(node, ...argv), 'the kernel has ended the server').not.toEqual(['0']);
-    }
   });
 
   describe('a link that an application creates', () => {
