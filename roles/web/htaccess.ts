@@ -20,8 +20,11 @@ export interface FolderRules {
   readonly notes: readonly HtaccessNote[];
 }
 
+/** The endings of programs, as alternatives in a regular expression. */
+export const programEndings = 'php\\d?|phtml|phar';
+
 /** File names of programs, as a pattern of Apache. */
-export const programNames = '(?i)\\.(php\\d?|phtml|phar)$';
+export const programNames = `(?i)\\.(${programEndings})$`;
 
 /** Sections that Apache also accepts in `<Directory>`. */
 const sections: Readonly<Record<string, string>> = {
@@ -80,6 +83,8 @@ function plainLines(directive: Directive, section: Directive | undefined, note: 
   return closing;
 }
 
+const otherEnding = new RegExp(`^\\.?(?!(?:${programEndings}|php\\d+|phps)$)(\\w+)$`, 'i');
+
 /** Closes the files that a directive gives to PHP, for example `.html`. muster would show their code to visitors. */
 function withoutOtherPrograms({ name, words }: Directive, section: Directive | undefined): string[] {
   const [handler = '', ...endings] = words;
@@ -88,7 +93,7 @@ function withoutOtherPrograms({ name, words }: Directive, section: Directive | u
     return section === undefined || /ph(?:p|tml|\()/i.test(section.text) ? [] : [closed];
   }
   if ((name !== 'addhandler' && name !== 'addtype') || section !== undefined) return [];
-  const others = endings.flatMap((one) => /^\.?(?!php\d*$|phtml$|phar$|phps$)(\w+)$/i.exec(one)?.[1] ?? []);
+  const others = endings.flatMap((one) => otherEnding.exec(one)?.[1] ?? []);
   return others.length === 0
     ? []
     : [`<FilesMatch "(?i)[.](${others.join('|')})$">`, `  ${closed}`, '</FilesMatch>'];

@@ -10,7 +10,7 @@ import { paths } from '../model/paths.ts';
 import { lines, ownedBy } from '../model/text.ts';
 import { visitsFormat } from '../model/visits.ts';
 import { releaseWordPath } from '../model/well-known.ts';
-import { programNames, readHtaccess } from './htaccess.ts';
+import { programEndings, programNames, readHtaccess } from './htaccess.ts';
 import { poolName, poolSocket } from './pools.ts';
 import { privateFolders } from './private-folders.ts';
 import { siteLog } from './service.ts';
@@ -20,10 +20,10 @@ import type { Site } from './sites.ts';
 export const stoppedPagePath = `${paths.applications}/words/stopped`;
 
 /** `programNames`, and files that only programs read. */
-const notAssets = '(?i)\\.(php\\d?|phtml|phar|inc|yml|lock)$';
+const notAssets = `(?i)\\.(${programEndings}|inc|yml|lock)$`;
 
 /** Names of programs that PHP does not run here. Visitors must not get their code. */
-const otherPrograms = '(?i:\\.(php\\d?|phtml|phar))(?<!\\.php|\\.phtml)$';
+const otherPrograms = `(?i:\\.(${programEndings}))(?<!\\.php|\\.phtml)$`;
 
 const hidden = 'm#/\\.(?!well-known/)#';
 
@@ -260,7 +260,7 @@ function notRun({ application: { name }, writable }: Site, { id }: Release): str
       ...privateFolders(path),
       '  </Directory>',
     ]),
-    ...paths.filter((path) => /\.(php\d?|phtml|phar)$/i.test(path)).flatMap(deniedFile),
+    ...paths.filter((path) => new RegExp(`\\.(${programEndings})$`, 'i').test(path)).flatMap(deniedFile),
   ];
 }
 

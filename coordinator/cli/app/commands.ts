@@ -279,10 +279,10 @@ function percent(text: string): number {
   throw new InvalidArgumentError('It must be a share from 1% to 99%.');
 }
 
-/** Parses one more host name. */
+/** Parses one more host name. Host names are not case-sensitive. */
 function domains(text: string, before: readonly string[] = []): readonly string[] {
-  if (!/^[a-z0-9.-]{1,253}$/.test(text)) {
-    throw new InvalidArgumentError('It must be a host name in lower case, as in shop.example.');
+  if (!/^[a-z0-9.-]{1,253}$/i.test(text)) {
+    throw new InvalidArgumentError('It must be a host name, as in shop.example.');
   }
-  return [...before, text];
+  return [...before, text.toLowerCase()];
 }
