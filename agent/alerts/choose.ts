@@ -42,6 +42,7 @@ const rules: Readonly<Record<string, Rule>> = {
   'replica-behind': { afterSeconds: quarter, byMaintenance: true },
   'files-away': { afterSeconds: minute, byMaintenance: true },
   'storage-silent': { afterSeconds: 2 * minute, byMaintenance: true },
+  'sessions-failed': { afterSeconds: 2 * minute, each: true },
   'disk-full': { afterSeconds: shortSeconds, each: true },
   'disk-read-only': { afterSeconds: shortSeconds, each: true },
   'disk-failing': { afterSeconds: shortSeconds, each: true },

@@ -35,6 +35,7 @@ function explainIssue(shape: Shape, issue: z.core.$ZodIssue, input: unknown): st
   if (found === undefined) return [`${place}must be given: ${phraseAt(shape, keys)}`];
   // If the schema has its own message, it is more precise than a description of the type.
   const own = issue.code === 'custom' || issue.code === 'invalid_format';
+  if (issue.code === 'invalid_key') return issue.issues.map(({ message }) => `${place}${message}`);
   const must = own ? issue.message : `must be ${phraseAt(shape, keys)}`;
   return [`${place}${must}, got ${quote(found)}`];
 }

@@ -9,7 +9,7 @@ import { leave } from './leave.ts';
 import { packages, wants } from './observed.ts';
 import { plan } from './plan.ts';
 import { nginx, poolUnit, stateDirectory } from './service.ts';
-import { storeFiles, storeServices } from './session-stores.ts';
+import { storeDetails, storeFiles, storeServices } from './session-stores.ts';
 import { CacheSettings } from './settings.ts';
 
 /** nginx as a cache between balancers and web servers, and memcached for sessions. */
@@ -38,6 +38,7 @@ export const cache: Role<CacheSettings> = {
   plan,
   leave,
   health,
+  details: ({ view, observed }) => storeDetails(view, observed),
   applied: ({ view, settings }) => fingerprint(filesOf(view, settings)),
 };
 

@@ -1,8 +1,9 @@
 import { withoutMemory } from '../model/drop-in.ts';
 import { ensureOff, ensureService } from '../model/ensure.ts';
+import type { Details } from '../model/facts.ts';
 import type { Observed } from '../model/observed.ts';
 import type { ServiceSpec } from '../model/service.ts';
-import { sessionStoresOf } from '../model/session-stores.ts';
+import { failedStore, sessionStoresOf, storePrefix, storeUnit } from '../model/session-stores.ts';
 import { startedServices } from '../model/started-services.ts';
 import type { FileSpec, Step } from '../model/step.ts';
 import { lines, ownedBy } from '../model/text.ts';
@@ -10,8 +11,6 @@ import { selfOf, type View } from '../model/view.ts';
 import { poolSizeMiB } from './files.ts';
 import { poolArguments } from './service.ts';
 import type { CacheSettings } from './settings.ts';
-
-const prefix = 'muster-sessions-';
 
 /** memcached's limit counts only the items. Its connections and its index need memory too. */
 const overheadMiB = 64;
@@ -21,7 +20,7 @@ const overheadShare = 1 / 4;
 export function storeServices(view: View, settings: CacheSettings): readonly ServiceSpec[] {
   const { address } = selfOf(view).record;
   return sessionStoresOf(view).map(({ name, port }) => ({
-    unit: `${prefix}${name}.service`,
+    unit: storeUnit(name),
     label: `memcached of ${name}`,
     foreground: ['/usr/bin/memcached', ...poolArguments(address, poolSizeMiB(view, settings), port)],
     // At boot, the address may not be there yet, or the machine may have another one.
@@ -82,5 +81,11 @@ export function ensureStores(view: View, settings: CacheSettings, observed: Obse
 
 /** The memcached servers of applications that were started on this node, also those of removed applications. */
 export function startedStores(observed: Observed): readonly ServiceSpec[] {
-  return startedServices(observed, prefix);
+  return startedServices(observed, storePrefix);
+}
+
+/** Names a memcached that has failed. It is not part of the role's health: the cache works for all other applications. */
+export function storeDetails(view: View, { services }: Observed): Details {
+  const failed = sessionStoresOf(view).find(({ name }) => services[storeUnit(name)]?.active === 'failed');
+  return failed === undefined ? {} : { [failedStore]: failed.name };
 }

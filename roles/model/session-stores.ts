@@ -6,6 +6,17 @@ import type { View } from './view.ts';
 /** Reported in `facts.details.node` by a node that can give each application its own memcached. */
 export const sessionStoresMark = { name: 'session-stores', value: 'own' } as const;
 
+/** In `facts.details.cache`: the first application whose memcached has failed on this node. */
+export const failedStore = 'failed-store';
+
+/** The service of an application's memcached. */
+export function storeUnit(name: ApplicationName): string {
+  return `${storePrefix}${name}.service`;
+}
+
+/** How all these services begin. */
+export const storePrefix = 'muster-sessions-';
+
 /** The memcached of one application. Every cache runs it. */
 export interface SessionStore {
   readonly name: ApplicationName;

@@ -1,6 +1,7 @@
 import type { Risk } from '../../../coordinator/protocol/cluster.ts';
 import { releaseOf } from '../../../roles/model/application.ts';
 import { requirementsOf, unmetOn } from '../../../roles/model/requirements.ts';
+import { failedStore, sessionStoresOf, storeUnit } from '../../../roles/model/session-stores.ts';
 import { carriersOf, isReachable, type View } from '../../../roles/model/view.ts';
 
 /** Names the applications that not every web node can run. The other nodes cannot replace those that can. */
@@ -17,6 +18,17 @@ export function applicationRisks(view: View): Risk[] {
     if (able.length === 0 || unable.length === 0) return [];
     const sentence = `${application.name} runs only on ${able.join(', ')}: it needs ${requirementsOf(release)}, but ${unable.join(', ')}.`;
     return [{ code: 'app-not-everywhere', sentence, next: `muster app show ${application.name}` }];
+  });
+}
+
+/** Names the caches on which the memcached of an application has failed. */
+export function sessionStoreRisks(view: View): Risk[] {
+  return carriersOf(view, 'cache').flatMap(({ record, verdict, facts }): Risk[] => {
+    const store = sessionStoresOf(view).find(({ name }) => name === facts?.details?.cache?.[failedStore]);
+    if (store === undefined || verdict !== 'alive') return [];
+    const sentence = `The memcached of ${store.name} has failed on ${record.name}, so this node stores none of its sessions.`;
+    const next = `on ${record.name}: journalctl -u ${storeUnit(store.name)} -n 20`;
+    return [{ code: 'sessions-failed', sentence, next }];
   });
 }
 

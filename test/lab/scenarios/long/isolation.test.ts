@@ -3,6 +3,7 @@ import { userIds } from '../../../../roles/model/application-user.ts';
 import { redisPort } from '../../../../roles/model/redis.ts';
 import { sessionPort } from '../../../../roles/model/session-stores.ts';
 import { type AttackResult, attack, attackFrom, type Targets } from '../../harness/attack.ts';
+import { statusOf } from '../../harness/cluster.ts';
 import { hostedPage } from '../../harness/hosted-page.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { clusterOf } from '../../harness/join.ts';
@@ -190,6 +191,29 @@ describe('two applications', () => {
     expect((await hostedPage(b1.address, 'thief.example', '/flood.php')).text).toBe('2048 2048 ');
     await visitor.visit();
     expect([visitor.visits, visitor.lost]).toEqual([2, 0]);
+  });
+
+  test('muster status reports a memcached that cannot start, until it runs again', async () => {
+    const unit = 'muster-sessions-victim';
+    const isReported = async (): Promise<boolean> =>
+      (await statusOf(b1)).risks.some(({ code }) => code === 'sessions-failed');
+    const override = `/run/systemd/system/${unit}.service.d`;
+    await b1.writeFile(`${override}/lab.conf`, '[Service]\nExecStart=\nExecStart=/bin/false\n');
+    await b1.exec(['sh', '-c', `systemctl daemon-reload; systemctl restart ${unit}`]);
+    await eventually('the failure is reported', isReported, { deadlineMs: settleMs });
+    await b1.exec(['sh', '-c', `rm -r ${override}; systemctl daemon-reload`]);
+    await eventually('the memcached runs again', async () => !(await isReported()), { deadlineMs: settleMs });
+  });
+
+  test('a process that ignores signals does not delay the end of its application', async () => {
+    const stubborn = `<?php exec("setsid sh -c 'trap \\"\\" TERM; exec sleep 600' >/dev/null 2>&1 &");`;
+    await deploy('stubborn', { 'start.php': stubborn });
+    await b1.exec(['curl', '--header', 'Host: stubborn.example', `http://${b1.address}:8081/start.php`]);
+    const runs = async (): Promise<boolean> => (await listed(b1, 'pgrep', '-xf', 'sleep 600')).length > 0;
+    await eventually('the process runs', runs, { deadlineMs: settleMs });
+    await muster(b1, 'app', 'rm', 'stubborn', '--yes');
+    await eventually('the process has ended', async () => !(await runs()), { deadlineMs: settleMs });
+    expect(String(await listed(b1, 'journalctl', '--unit=muster-php-stubborn'))).not.toContain('timed out');
   });
 
   describe('a link that an application creates', () => {
