@@ -53,7 +53,11 @@ export const discardUnsynced = async (name: string): Promise<void> => {
   const { image, disk } = placesOf(name);
   await run('xfs_io', '-x', '-c', 'shutdown', disk);
   await run('umount', disk);
-  await run('mount', '-o', 'loop', image, disk);
+  // The kernel may keep the former mount for long. It writes nothing more, but its loop device would lead to it again.
+  const device = (await run('losetup', '--find', '--show', image)).trim();
+  await run('mount', '-o', 'nouuid', device, disk);
+  // Takes effect when the disk is unmounted.
+  await run('losetup', '--detach', device);
 };
 
 /** Unmounts a machine's file systems on the host, so that its own kernel can mount them. */
