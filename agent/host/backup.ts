@@ -7,6 +7,7 @@ import { execa, type ResultPromise } from 'execa';
 import { dataDirectory, originPath, sqlSocket } from '../../roles/db/service.ts';
 import { type DebianRelease, debianReleases } from '../../roles/model/debian-releases.ts';
 import { paths } from '../../roles/model/paths.ts';
+import { writeAtomically } from './atomic-write.ts';
 import { type Ending, howEnded } from './commands.ts';
 import { programOptions } from './environment.ts';
 import { readDebian } from './hardware/release.ts';
@@ -248,6 +249,7 @@ export async function settleClone(origin: string): Promise<void> {
     if (name !== completeMark && name !== replacingMark)
       await rename(join(workFolder, name), join(dataDirectory, name));
   }
-  await writeFile(originPath, origin, { mode: 0o644 });
+  // With an empty file after a power loss, the clone would count as the data of a stranger.
+  await writeAtomically(originPath, origin, 0o644, undefined);
   await removeTree(workFolder);
 }

@@ -131,6 +131,7 @@ export const sampleInputs: Inputs = {
   previews: { 'preview-1': { of: 'shop', token: 'a'.repeat(32), until: at } },
   applicationUsers: { shop: 60_578, 'preview-1': 60_579 },
   redis: { shop: { node: first } },
+  sessionStores: { from: 1_767_225_600, moving: ['shop'] },
   certificates: { shop: sampleCertificate() },
   orders: {
     blog: {

@@ -82,6 +82,7 @@ const stored = {
   },
   '/muster/secrets/authority': { [b1]: { to: key, ephemeralKey: key, box: 'AAAA' } },
   '/muster/sections/alerts': { mail: ['ops@example.org'] },
+  '/muster/session-stores': { from: 1_767_225_600, moving: ['shop'] },
   '/muster/settings': { cluster: { name: 'shop' } },
   '/muster/storage': { driver: 'gluster', keeper: b1, bricks: [b1], since: at },
   '/muster/timeline': { name: '1/2026-01-01T00:00:00.000Z', since: later },
