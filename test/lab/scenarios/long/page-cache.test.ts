@@ -2,9 +2,10 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import type { DatabaseFault } from '../../../campaign/database-faults.ts';
 import { playFault } from '../../../campaign/databases.ts';
 import { DbCluster, settleMs } from '../../harness/db-cluster.ts';
+import { queryServer } from '../../harness/db-servers.ts';
 import type { LabMachine } from '../../harness/index.ts';
 import { powerOn } from '../../harness/operator.ts';
-import { useOwnDisk, useOwnDiskForDecisions } from '../../harness/own-disk.ts';
+import { receiveWithoutSync, useOwnDisk, useOwnDiskForDecisions } from '../../harness/own-disk.ts';
 import { waitForVoters } from '../../harness/voters.ts';
 
 async function cutPower(machines: readonly LabMachine[]): Promise<void> {
@@ -26,8 +27,7 @@ const ofAll: DatabaseFault = {
   endsApplication: true,
 };
 
-const times = (count: number, fault: DatabaseFault): (readonly [string, number, DatabaseFault])[] =>
-  Array.from({ length: count }, (_, index) => [fault.id, index + 1, fault] as const);
+const numbers = (count: number): number[] => Array.from({ length: count }, (_, index) => index + 1);
 
 /**
  * The databases and the decisions are on a disk that loses all that was not synced. `power-cuts` loses the cache of a whole
@@ -56,10 +56,24 @@ describe('machines lose power and the page cache of their data disk during write
     expect(stdout.trim()).toBe('kept');
   });
 
-  test.each([...times(20, ofPrimary), ...times(5, ofAll)])(
-    '%s, cut %i: no acknowledged row is lost, and the cluster heals',
-    async (_id, _number, fault) => {
-      await playFault(stage, fault, 0, { next: () => 0 });
-    },
+  const play = (fault: DatabaseFault) => async (): Promise<void> => {
+    await playFault(stage, fault, 0, { next: () => 0 });
+  };
+
+  test.each(numbers(5))(
+    'all machines, cut %i: no acknowledged row is lost, and the cluster heals',
+    play(ofAll),
   );
+
+  describe('the primary', () => {
+    // The replicas keep their cache here. With each write synced, they would need minutes to catch up.
+    beforeAll(async () => {
+      for (const machine of stage.all) {
+        await receiveWithoutSync(machine);
+        await queryServer(machine, 'SET GLOBAL sync_relay_log = 0');
+      }
+    });
+
+    test.each(numbers(20))('cut %i: no acknowledged row is lost, and the cluster heals', play(ofPrimary));
+  });
 });
