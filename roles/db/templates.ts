@@ -43,6 +43,8 @@ export function fixedText({ address, ordinal, applyThreads, ssd, debian }: Serve
     'sync_binlog = 1',
     'innodb_flush_log_at_trx_commit = 1',
     'sync_relay_log = 1',
+    '# After a power loss relay-log.info could be empty, and replication would not start. With GTIDs it is rarely written.',
+    'sync_relay_log_info = 1',
     'innodb_flush_method = O_DIRECT',
     `innodb_flush_neighbors = ${ssd ? 0 : 1}`,
     'innodb_file_per_table = 1',
