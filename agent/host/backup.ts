@@ -1,9 +1,11 @@
 import { closeSync, openSync } from 'node:fs';
-import { copyFile, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { execa, type ResultPromise } from 'execa';
+import { copyPosition, loggedFile, loggedQuestion } from '../../roles/db/copy-position.ts';
 import { dataDirectory, originPath, sqlSocket } from '../../roles/db/service.ts';
 import { type DebianRelease, debianReleases } from '../../roles/model/debian-releases.ts';
 import { paths } from '../../roles/model/paths.ts';
@@ -32,15 +34,25 @@ export function backupStream(signal: AbortSignal): ReadableStream {
 
 /** The same as an iterator. */
 export async function* backupPieces(signal: AbortSignal): AsyncGenerator<Uint8Array> {
-  const words = [
-    '--backup',
-    '--stream=xbstream',
-    '--user=root',
-    `--socket=${sqlSocket}`,
-    '--target-dir=/tmp',
-  ];
-  // The program notes when it ended, in this time zone.
-  yield* outputOf([...lowPriority, 'env', 'TZ=UTC', 'mariadb-backup', ...words], signal);
+  const notes = await mkdtemp(join(tmpdir(), 'muster-backup-'));
+  const account = ['--user=root', `--socket=${sqlSocket}`];
+  const words = ['--backup', '--stream=xbstream', '--target-dir=/tmp', `--extra-lsndir=${notes}`];
+  try {
+    // The program notes when it ended, in this time zone.
+    yield* outputOf([...lowPriority, 'env', 'TZ=UTC', 'mariadb-backup', ...words, ...account], signal);
+    const question = ['-N', '-e', loggedQuestion(await backupInfoIn(notes))];
+    const logged = outputOf(['mariadb', '--no-defaults', ...account, ...question], signal);
+    await writeFile(join(notes, loggedFile), logged);
+    yield* outputOf(['mbstream', '-c', '-C', notes, loggedFile], signal);
+  } finally {
+    await removeTree(notes);
+  }
+}
+
+/** The notes of mariadb-backup about its run. Their file has another name in each Debian release. */
+export async function backupInfoIn(folder: string): Promise<string> {
+  const name = (await readdir(folder)).find((one) => /^(xtrabackup|mariadb_backup)_info$/.test(one));
+  return readFile(join(folder, name ?? 'mariadb_backup_info'), 'utf8');
 }
 
 /** The output of a program. Throws if the program fails. */
@@ -212,11 +224,14 @@ export async function positionOfClone(): Promise<string> {
 export async function positionIn(
   folder: string,
 ): Promise<{ readonly position: string; readonly log: string }> {
-  const names = new Set(Object.values(debianReleases).map(({ backupPositionFile }) => backupPositionFile));
-  const found = (await readdir(folder)).find((name) => names.has(name));
-  const info = await readFile(join(folder, found ?? [...names].join(' or ')), 'utf8');
+  const known = new Set(Object.values(debianReleases).map(({ backupPositionFile }) => backupPositionFile));
+  const names = await readdir(folder);
+  const found = names.find((name) => known.has(name));
+  const info = await readFile(join(folder, found ?? [...known].join(' or ')), 'utf8');
   const [log = '', , ...positions] = info.split('\t');
-  return { log, position: positions.join('').replaceAll(/\s/g, '') };
+  // Copies of former versions do not have this file.
+  const logged = names.includes(loggedFile) ? await readFile(join(folder, loggedFile), 'utf8') : '';
+  return { log, position: copyPosition(positions.join(''), logged) };
 }
 
 /**

@@ -1,10 +1,18 @@
-import { chmod, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
+import { chmod, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { applyFrom } from '../../roles/db/relay-log.ts';
 import { dataDirectory, sqlSocket } from '../../roles/db/service.ts';
 import { MusterError } from '../../roles/model/errors.ts';
 import { paths } from '../../roles/model/paths.ts';
-import { completeClone, positionIn, prepareFolder, settleClone, unpackBackup, workFolder } from './backup.ts';
+import {
+  backupInfoIn,
+  completeClone,
+  positionIn,
+  prepareFolder,
+  settleClone,
+  unpackBackup,
+  workFolder,
+} from './backup.ts';
 import { startLogged } from './commands.ts';
 import { requireCopySpace } from './copy-space.ts';
 import { programOptions } from './environment.ts';
@@ -61,11 +69,8 @@ export async function unpackRestored(
   return { ...(await positionIn(data)), endedAt: await endOf(data) };
 }
 
-/** mariadb-backup notes its end in a file, whose name differs between Debian releases. */
 async function endOf(folder: string): Promise<Date> {
-  const name = (await readdir(folder)).find((one) => /^(xtrabackup|mariadb_backup)_info$/.test(one));
-  const text = await readFile(join(folder, name ?? 'mariadb_backup_info'), 'utf8');
-  const [, day, time] = /^end_time = (\S+) (\S+)$/m.exec(text) ?? [];
+  const [, day, time] = /^end_time = (\S+) (\S+)$/m.exec(await backupInfoIn(folder)) ?? [];
   return new Date(`${day}T${time}Z`);
 }
 

@@ -4,12 +4,12 @@ import type { Observed } from '../model/observed.ts';
 import type { CloneStep } from '../model/step.ts';
 import { carriersOf, type NodeView, selfOf, type View } from '../model/view.ts';
 import { ownOrigin } from './files.ts';
-import { isHopeless } from './follow.ts';
+import { hasOtherData, isHopeless } from './follow.ts';
 import { follows } from './lag.ts';
 import { primaryOn, stoppedAt } from './missing-writes.ts';
 import { ownWritesOf } from './own-writes.ts';
 import { mariadb } from './service.ts';
-import { stateOf } from './state.ts';
+import { type ServerState, stateOf } from './state.ts';
 import { databaseTaskOf } from './task.ts';
 
 /** Virtual machines do not report the speed of their network. */
@@ -45,7 +45,9 @@ export function ensureClone(view: View, observed: Observed): CloneStep[] {
       bytesPerSecond: mbit * bytesPerMbit * networkShare,
       ...(replaces === undefined ? {} : { replaces }),
       ...(saves ? { saves } : {}),
-      why: whyClone(primary.record.name, replaces, saves),
+      why: saves
+        ? `this node had writes that ${primary.record.name} never received`
+        : whyClone(primary.record.name, replaces, stateOf(observed)),
     },
   ];
 }
@@ -63,8 +65,13 @@ function leastBusyReplica(view: View): NodeView | undefined {
   return able.toSorted((one, other) => (one.facts?.load ?? 0) - (other.facts?.load ?? 0))[0];
 }
 
-function whyClone(primary: string, replaces: GtidPosition | undefined, saves: boolean): string {
-  if (saves) return `this node had writes that ${primary} never received`;
+function whyClone(
+  primary: string,
+  replaces: GtidPosition | undefined,
+  state: ServerState | undefined,
+): string {
+  if (state !== undefined && hasOtherData(state))
+    return `the data of this node differ from those of ${primary}`;
   return replaces === undefined
     ? `this node becomes a replica of ${primary} and has no copy of its data yet`
     : `${primary} has all data of this node up to ${replaces}, but no longer the binary logs that follow`;

@@ -36,7 +36,7 @@ export function followSteps(
       ),
     );
   if (isDiverged(database, state) || !canFollow(view, database)) return steps;
-  if (hasOwnWrites(state)) return [...steps, ...stopReceiving(database, state)];
+  if (hasOwnWrites(state) || hasOtherData(state)) return [...steps, ...stopReceiving(database, state)];
   const number = serverId(view, database);
   if (state.serverId !== number)
     steps.push(
@@ -60,9 +60,11 @@ export function followSteps(
 }
 
 /** A replica that can apply nothing more must not acknowledge what it receives: it could not take over with that. */
-function stopReceiving({ epoch }: DatabaseView, { source }: ServerState): SqlStep[] {
-  if (source?.receives === 'No') return [];
-  const why = 'somebody has written on this replica itself, so it can apply nothing more';
+function stopReceiving({ epoch }: DatabaseView, state: ServerState): SqlStep[] {
+  if (state.source?.receives === 'No') return [];
+  const why = hasOwnWrites(state)
+    ? 'somebody has written on this replica itself, so it can apply nothing more'
+    : `the data of this replica differ from those of the primary: ${state.source?.trouble}`;
   return [
     sqlStep(epoch)('receiving-stopped', 'stop receiving from the primary', ['STOP SLAVE IO_THREAD'], why),
   ];
@@ -139,12 +141,26 @@ const logRefused = 1236;
 const outOfOrder = 1950;
 
 /**
- * Whether another try would fail too: the primary does not have what is requested any more, or this node has data that
- * the primary never had.
+ * MariaDB's errors for a database, table, column, index, account or row that exists although it should not, or the other
+ * way round. The primary carried out the same transaction without an error.
+ */
+const otherDataErrors = new Set([
+  1007, 1008, 1032, 1049, 1050, 1051, 1054, 1060, 1061, 1062, 1091, 1146, 1396, 1451, 1452, 1677,
+]);
+
+/** Whether this replica cannot apply a transaction because its data differ, as after a write without the binary log. */
+export function hasOtherData({ source }: ServerState): boolean {
+  return source?.applies === false && otherDataErrors.has(source.errno);
+}
+
+/**
+ * Whether another try would fail too: the primary does not have what is requested any more, or this node has other data
+ * than the primary.
  */
 export function isHopeless(state: ServerState): boolean {
   const { errno, trouble } = state.source ?? { errno: 0, trouble: '' };
-  return hasOwnWrites(state) || errno === outOfOrder || (errno === logRefused && trouble.includes('GTID'));
+  const lacksLog = errno === logRefused && trouble.includes('GTID');
+  return hasOwnWrites(state) || hasOtherData(state) || errno === outOfOrder || lacksLog;
 }
 
 /**

@@ -7,7 +7,7 @@ import type { RoleInput } from '../role.ts';
 import { waitsForAckers } from './accounts.ts';
 import { fenceOf } from './fence.ts';
 import { ownOrigin } from './files.ts';
-import { isDiverged, isHopeless } from './follow.ts';
+import { hasOtherData, isDiverged, isHopeless } from './follow.ts';
 import { comparisonDetails, isOutdated, latestReplica, primaryOn, stoppedAt } from './missing-writes.ts';
 import { ownWritesOf, savedDetails } from './own-writes.ts';
 import { mariadb } from './service.ts';
@@ -92,9 +92,11 @@ function replicaHealth(view: View, database: DatabaseView, observed: Observed, s
 }
 
 function whyHopeless(view: View, state: ServerState): string {
-  return primaryOn(view, stoppedAt(state)) === 'holds'
-    ? 'the binary logs that it needs were deleted; muster copies the data again'
-    : (state.source?.trouble ?? '');
+  if (primaryOn(view, stoppedAt(state)) !== 'holds') return state.source?.trouble ?? '';
+  const cause = hasOtherData(state)
+    ? 'its data differ from those of the primary'
+    : 'the binary logs that it needs were deleted';
+  return `${cause}; muster copies the data again`;
 }
 
 const withOwnWrites = {

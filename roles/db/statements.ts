@@ -33,7 +33,8 @@ export const heartbeatRows = 8;
 export function heartbeat(count: number): readonly string[] {
   const row = String(count % heartbeatRows);
   return [
-    'SET SESSION binlog_annotate_row_events = 0, innodb_lock_wait_timeout = 1',
+    // A session keeps the `server_id` that the server had when the session began.
+    'SET SESSION binlog_annotate_row_events = 0, innodb_lock_wait_timeout = 1, server_id = @@global.server_id',
     `INSERT INTO muster.heartbeat SELECT ${row}, UTC_TIMESTAMP(6) FROM DUAL WHERE @@global.read_only = 0 ON DUPLICATE KEY UPDATE at = VALUES(at)`,
     'SELECT ROW_COUNT() AS `rows`',
   ];

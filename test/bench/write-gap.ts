@@ -6,7 +6,7 @@ import { writesPort } from '../lab/harness/endpoints.ts';
 import { eventually, type LabMachine } from '../lab/harness/index.ts';
 import { muster } from '../lab/harness/operator.ts';
 import { receiveWithoutSync } from '../lab/harness/own-disk.ts';
-import { leaderOn, waitForVoters } from '../lab/harness/voters.ts';
+import { leaderOn } from '../lab/harness/voters.ts';
 import { figure, row, say, tableHead } from './figures.ts';
 import {
   type Databases,
@@ -66,7 +66,6 @@ export async function benchSwitchover(runs = 30): Promise<void> {
 
 async function open(): Promise<{ readonly stage: DbCluster; readonly databases: Databases }> {
   const stage = await DbCluster.open({ prepare: receiveWithoutSync });
-  await waitForVoters(stage.all, settleMs);
   const settle = async (): Promise<void> => {
     await stage.waitUntilReady();
     await stage.waitUntilEqual();

@@ -4,12 +4,12 @@ import { figure, row, say, tableHead } from '../bench/figures.ts';
 import { messageOf } from '../lab/core/problem.ts';
 import { statusOf } from '../lab/harness/cluster.ts';
 import { twoPrimaries } from '../lab/harness/commit-probe.ts';
-import { DbCluster, moveMs, serversSeenBy, settleMs, summaryOf } from '../lab/harness/db-cluster.ts';
+import { DbCluster, moveMs, serversSeenBy, summaryOf } from '../lab/harness/db-cluster.ts';
 import { databaseDecisionOn } from '../lab/harness/db-servers.ts';
 import { eventually, type LabMachine } from '../lab/harness/index.ts';
 import { lastEvents } from '../lab/harness/last-events.ts';
 import { receiveWithoutSync, useOwnDisk } from '../lab/harness/own-disk.ts';
-import { votersOn, waitForVoters } from '../lab/harness/voters.ts';
+import { votersOn } from '../lab/harness/voters.ts';
 import type { DatabaseFault, Scene } from './database-faults.ts';
 import { schedule } from './schedule.ts';
 
@@ -28,12 +28,10 @@ const msPerPlannedSecond = 500;
 const rowsPerSecond = 50;
 
 /** Opens a cluster in which every machine has a database on a disk that a fault can fill. */
-export async function openDatabases(machines: number): Promise<DbCluster> {
+export function openDatabases(machines: number): Promise<DbCluster> {
   const prepare = (machine: LabMachine): Promise<void> =>
     useOwnDisk(machine).then(() => receiveWithoutSync(machine));
-  const stage = await DbCluster.open({ machines, prepare });
-  await waitForVoters(stage.all, settleMs);
-  return stage;
+  return DbCluster.open({ machines, prepare });
 }
 
 /**

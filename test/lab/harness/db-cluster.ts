@@ -11,6 +11,7 @@ import { eventually, type Lab, type LabMachine, openLab } from './index.ts';
 import { join, tokenOn } from './join.ts';
 import { muster } from './operator.ts';
 import { type SqlLoad, type SqlLoadOptions, type SqlReport, startSqlLoad } from './sql-load.ts';
+import { waitForVoters } from './voters.ts';
 
 export const settleMs = 180_000;
 /** An emulated machine needs minutes until its agent and its database are ready. */
@@ -88,6 +89,8 @@ export class DbCluster {
     }
     const deadlineMs = others.some(isEmulated) ? emulatedSettleMs : settleMs;
     await waitUntilHealthy(b1, deadlineMs);
+    // The way to three voters leads over two. A machine that fails then stops all decisions.
+    await waitForVoters(lab.machines, deadlineMs);
     return new DbCluster(lab, await createLedger(b1), deadlineMs);
   }
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { paths } from '../../../../roles/model/paths.ts';
-import { install, statusOf, waitUntilHealthy } from '../../harness/cluster.ts';
+import { eventsOf, install, statusOf, waitUntilHealthy } from '../../harness/cluster.ts';
 import { createLedger, moveMs, serversSeenBy, settleMs } from '../../harness/db-cluster.ts';
 import { openServer, queryServer, rowsOf } from '../../harness/db-servers.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
@@ -115,4 +115,29 @@ test('a former primary with writes that no replica received saves them, and beco
   expect((await savedOnB2()).text).toMatch(/###\s+@1=2\n###\s+@2=21/);
   await waitUntilFollowed(b1);
   for (const machine of lab.machines) expect(await rowsOf(machine, 2), machine.name).toEqual(new Set([22]));
+});
+
+test('a replica with other data is copied again, at the right position although an old session writes', async () => {
+  const [replica, old] = await Promise.all([openServer(b2), openServer(b1)]);
+  await replica.query('SET SESSION sql_log_bin = 0');
+  await replica.query('INSERT INTO shop.ledger VALUES (3, 1), (3, 0)');
+  // A session that began before its server became the primary has such a number. mariadb-backup overlooks its writes.
+  await old.query('SET SESSION server_id = 77');
+  const since = new Date().toISOString();
+  const ended = new AbortController();
+  const writing = (async (): Promise<void> => {
+    for (let n = 1; !ended.signal.aborted; n += 1)
+      await old.query(`INSERT INTO shop.ledger VALUES (3, ${n})`);
+  })();
+  const isNew = async (): Promise<boolean> => !(await rowsOf(b2, 3)).has(0);
+  await eventually('b2 has a new copy', isNew, { deadlineMs: settleMs });
+  await waitUntilFollowed(b1);
+  ended.abort();
+  await writing;
+  for (const connection of [replica, old]) connection.destroy();
+
+  const isEqual = async (): Promise<boolean> => (await rowsOf(b2, 3)).size === (await rowsOf(b1, 3)).size;
+  await eventually('b2 has all rows', isEqual, { deadlineMs: settleMs });
+  const copies = (await eventsOf(b2)).filter(({ id, at }) => id === 'db.clone-finished' && at > since);
+  expect(copies).toHaveLength(1);
 });

@@ -4,7 +4,6 @@ import { DbCluster, settleMs } from '../../harness/db-cluster.ts';
 import { databaseDecisionOn, openServer, queryServer, stateOf } from '../../harness/db-servers.ts';
 import { eventually, type LabMachine } from '../../harness/index.ts';
 import { muster, powerOn, signalService } from '../../harness/operator.ts';
-import { waitForVoters } from '../../harness/voters.ts';
 
 const rowsPerSecond = 20;
 
@@ -13,7 +12,6 @@ describe('a primary whose replicas do not answer', () => {
 
   beforeAll(async () => {
     stage = await DbCluster.open();
-    await waitForVoters(stage.all, settleMs);
   });
 
   afterAll(async () => stage.lab.close());

@@ -1,12 +1,11 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import type { DatabaseFault } from '../../../campaign/database-faults.ts';
 import { playFault } from '../../../campaign/databases.ts';
-import { DbCluster, settleMs } from '../../harness/db-cluster.ts';
+import { DbCluster } from '../../harness/db-cluster.ts';
 import { queryServer } from '../../harness/db-servers.ts';
 import type { LabMachine } from '../../harness/index.ts';
 import { powerOn } from '../../harness/operator.ts';
 import { receiveWithoutSync, useOwnDisk, useOwnDiskForDecisions } from '../../harness/own-disk.ts';
-import { waitForVoters } from '../../harness/voters.ts';
 
 async function cutPower(machines: readonly LabMachine[]): Promise<void> {
   await Promise.all(machines.map((machine) => machine.kill().then(() => machine.loseCache())));
@@ -40,7 +39,6 @@ describe('machines lose power and the page cache of their data disk during write
     const prepare = (machine: LabMachine): Promise<void> =>
       useOwnDisk(machine).then(() => useOwnDiskForDecisions(machine));
     stage = await DbCluster.open({ prepare });
-    await waitForVoters(stage.all, settleMs);
   });
 
   afterAll(async () => stage.lab.close());

@@ -192,6 +192,17 @@ describe('a replica that cannot continue', () => {
     expect(steps).toEqual(['replication-resumed']);
   });
 
+  it.each([
+    { errno: 1062, receives: 'Yes', steps: ['receiving-stopped'] },
+    { errno: 1062, receives: 'No', steps: ['data-cloned'] },
+    { errno: 1032, receives: 'No', steps: ['data-cloned'] },
+    { errno: 1205, receives: 'Yes', steps: ['replication-resumed'] },
+  ])('plans $steps after the error $errno, while it receives: $receives', ({ steps, ...stopped }) => {
+    expect(found(follows({ holds: position }), { ...server, applies: false, ...stopped }).steps).toEqual(
+      steps,
+    );
+  });
+
   it('does not report a position while it is connected', () => {
     const { details } = found(follows({}), { ...server, receives: 'Yes', errno: 0 });
     expect(details).toEqual({ serves: 'replica', acks: 'no' });
