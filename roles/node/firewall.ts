@@ -7,6 +7,7 @@ import { glusterRules } from './gluster-rules.ts';
 import { firewallPaths, firewallUnit, markOf, rulesText } from './nft.ts';
 import { openPortsOf } from './open-ports.ts';
 import { previewRules } from './preview-rules.ts';
+import { privatePortRules } from './private-ports.ts';
 import { firewall } from './service.ts';
 import { hasSystemd } from './standing.ts';
 import { takenPortRules } from './taken-ports.ts';
@@ -64,6 +65,7 @@ function filesOf(view: View, observed: Observed): FileSpec[] {
         glusterRules(view),
         workerRules(view),
         takenPortRules(view, observed),
+        privatePortRules(view),
         previewRules(view),
       ].join(''),
       check: ['/usr/sbin/nft', '-c', '-f', '{}'],

@@ -16,7 +16,7 @@ import { firstPacket } from './nft.ts';
  */
 
 /** Only root can listen on the ports below this one. */
-const firstFreePort = 1_024;
+export const firstFreePort = 1_024;
 
 const redisPorts: PortRange = { first: redisPort(userIds.first), last: redisPort(userIds.last) };
 const sessionPorts: PortRange = { first: sessionPort(userIds.first), last: sessionPort(userIds.last) };
@@ -34,6 +34,9 @@ const ownPorts: readonly PortRange[] = [
   sessionPorts,
   { first: workerPorts(userIds.first).first, last: workerPorts(userIds.last).last },
 ].sort((a, b) => a.first - b.first);
+
+/** The same ports, as the elements of a set of nft. */
+export const ownPortsText = ownPorts.map(rangeText).join(', ');
 
 /**
  * The ports at which the kernel may not know the user of an answer. The kernel's own NFS server has none. An answer to a flood
@@ -74,7 +77,7 @@ export function takenPortRules(view: View, { texts }: Pick<Observed, 'texts'>): 
   const cluster = [...new Set([...nodes, ...vipsOf(view).map(({ address }) => address)])].sort().join(', ');
   const users = applications.flatMap(({ name }) => userIdOf(applicationUsers, name) ?? []);
   if (users.length === 0) return '';
-  const all = textOf(userIds);
+  const all = rangeText(userIds);
   const firstOutgoing = Number.parseInt(texts[outgoingPortsPath] ?? '', 10);
   const isApart = ownPorts.every(({ last }) => last < firstOutgoing);
   const packets = isApart ? 'syn == syn' : '(syn | ack) == syn | ack';
@@ -85,7 +88,7 @@ export function takenPortRules(view: View, { texts }: Pick<Observed, 'texts'>): 
     ...users
       .sort((a, b) => a - b)
       .map((id) => {
-        const own = `${String(redisPort(id))}, ${textOf(workerPorts(id))}`;
+        const own = `${String(redisPort(id))}, ${rangeText(workerPorts(id))}`;
         return `    meta skuid ${String(id)} tcp sport { ${own} } return`;
       }),
     `    meta skuid ${all} drop`,
@@ -95,11 +98,11 @@ export function takenPortRules(view: View, { texts }: Pick<Observed, 'texts'>): 
     ...users.map(
       (id) => `    meta skuid ${String(id)} tcp dport { ${serversOf(view, id).join(', ')} } return`,
     ),
-    `    tcp dport { ${innerPorts}, ${String(listen.pool)}, ${textOf(redisPorts)}, ${textOf(sessionPorts)} } reject with tcp reset`,
+    `    tcp dport { ${innerPorts}, ${String(listen.pool)}, ${rangeText(redisPorts)}, ${rangeText(sessionPorts)} } reject with tcp reset`,
     '  }',
     '  chain from_own_ports {',
     '    type filter hook output priority filter; policy accept;',
-    `    tcp flags & ${packets} tcp sport { ${ownPorts.map(textOf).join(', ')} } jump answers`,
+    `    tcp flags & ${packets} tcp sport { ${ownPortsText} } jump answers`,
     `    meta skuid ${all} tcp dport { ${String(listen.etcdClient)}, ${String(listen.etcdPeer)} } reject with tcp reset`,
     ...['oifname "lo"', `ip daddr { ${cluster} }`].map(
       (to) => `    meta skuid ${all} ${firstPacket} ${to} jump to_cluster`,
@@ -115,7 +118,8 @@ function serversOf({ sessionStores, applicationUsers }: View, id: number): reado
   return [...(usesCommon ? [listen.pool] : []), redisPort(id), sessionPort(id)];
 }
 
-function textOf({ first, last }: PortRange): string {
+/** Ports or user ids in the syntax of nft. */
+export function rangeText({ first, last }: PortRange): string {
   return first === last ? String(first) : `${String(first)}-${String(last)}`;
 }
 

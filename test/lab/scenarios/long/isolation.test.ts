@@ -42,6 +42,18 @@ foreach (explode(',', ini_get('session.save_path')) as $server) {
     echo "$n ";
 }`;
 
+/** Opens a port with a short queue, so that many callers get SYN cookies. */
+const listener = `
+$server = stream_socket_server('tcp://[::]:9222', context: stream_context_create(['socket' => ['backlog' => 1]]));
+while (stream_socket_accept($server, 60));`;
+
+/** Begins connections to this port, and prints how many of them are open after two seconds. */
+const caller = `
+$flags = STREAM_CLIENT_CONNECT | STREAM_CLIENT_ASYNC_CONNECT;
+for ($n = 0; $n < $argv[2]; $n += 1) $calls[] = stream_socket_client("tcp://$argv[1]:9222", flags: $flags);
+sleep(2);
+echo count(array_filter($calls, fn ($call) => $call && stream_socket_get_name($call, true)));`;
+
 /** The content of files that only the pages of one application may show. */
 const secret = 'a file of the victim';
 
@@ -191,6 +203,18 @@ describe('two applications', () => {
     expect((await hostedPage(b1.address, 'thief.example', '/flood.php')).text).toBe('2048 2048 ');
     await visitor.visit();
     expect([visitor.visits, visitor.lost]).toEqual([2, 0]);
+  });
+
+  test('a port that an application opens answers only itself and the operator', async () => {
+    await b1.exec(['systemd-run', '--uid=app-victim', 'php', '-r', listener]);
+    const call = (user: string, host: string, count = 1): Promise<string[]> =>
+      listed(b1, 'runuser', '-u', user, '--', 'php', '-r', caller, host, String(count));
+    const answers = async (): Promise<boolean> => String(await call('root', '127.0.0.1')) === '1';
+    await eventually('the port answers root', answers, { deadlineMs: settleMs });
+    for (const host of ['127.0.0.1', '[::1]', b1.address])
+      expect(await call('app-victim', host)).toEqual(['1']);
+    for (const host of ['127.0.0.1', '[::1]', b1.address])
+      expect(await call('app-thief', host, 200)).toEqual(['0']);
   });
 
   test('muster status reports a memcached that cannot start, until it runs again', async () => {
