@@ -16,6 +16,7 @@ import { nodeVerbs } from './node/commands.ts';
 import { operatorVerbs } from './operator/commands.ts';
 import { rolloutVerbs } from './rollout/commands.ts';
 import { settingsVerbs } from './settings/commands.ts';
+import { storageVerbs } from './storage/commands.ts';
 import { tokenVerbs } from './token/commands.ts';
 import { upgradeVerb } from './upgrade/commands.ts';
 
@@ -44,6 +45,7 @@ export function createProgram(context: Context, local: LocalVerbs, exit: (code: 
   certificateVerbs(program, context, exit);
   cacheVerbs(program, context, exit);
   dbVerbs(program, context, exit);
+  storageVerbs(program, context, exit);
   backupVerbs(program, context, exit);
   alertVerbs(program, context, exit);
   upgradeVerb(program, context, exit);

@@ -1,6 +1,7 @@
 import { backupMark } from '../../roles/model/backup.ts';
 import { durabilityMark, timeZoneMark } from '../../roles/model/database.ts';
 import { MusterError } from '../../roles/model/errors.ts';
+import { storageMoveMark } from '../../roles/model/external-storage.ts';
 import { hasMark } from '../../roles/model/facts.ts';
 import { rateMark, trustedMark } from '../../roles/model/trusted-proxies.ts';
 import type { View } from '../../roles/model/view.ts';
@@ -15,6 +16,7 @@ const laterSettings = [
   { path: ['balancer', 'trusted'], mark: trustedMark },
   { path: ['db', 'durability'], mark: durabilityMark },
   { path: ['db', 'timeZone'], mark: timeZoneMark },
+  { path: ['storage', 'external', 'moving'], mark: storageMoveMark },
 ] as const;
 
 /**
@@ -40,7 +42,7 @@ export function requireSettingsKnown(
   }
 }
 
-function has(settings: View['settings'], [section, key]: readonly [string, string?]): boolean {
-  const found = settings[section] as Readonly<Record<string, unknown>> | undefined;
-  return (key === undefined ? found : found?.[key]) !== undefined;
+function has(value: unknown, [key, ...rest]: readonly string[]): boolean {
+  if (key === undefined) return value !== undefined;
+  return typeof value === 'object' && value !== null && has(Reflect.get(value, key), rest);
 }

@@ -25,7 +25,7 @@ interface Wanted {
  * - From the second node on, the same folder becomes a volume. No file has to be moved.
  * - If the operator wants NFS and the kernels support it, the node serves the folder to the others.
  * - When three nodes can hold a copy, the volume has three copies.
- * - The operator can also choose a place outside the cluster.
+ * - The operator can also choose a place outside the cluster. A volume or NFS ends only after `muster storage move`.
  * There is one change at a time. The next one starts when the previous one is complete.
  */
 export function keepStorage(view: View, snapshot: Snapshot, now: Date): readonly Change[] {
@@ -58,6 +58,9 @@ function first(view: View): Wanted | undefined {
 function next(view: View, now: StorageDecision, snapshot: Snapshot): Wanted | undefined {
   if (now.driver === 'external') return undefined;
   if (now.driver === 'local') return external(view) ?? served(view, now) ?? shared(view, now);
+  const isMoving = storageSettingsOf(view).external?.moving === true;
+  if (now.covered === true) return isMoving ? undefined : external(view);
+  if (isMoving) return covered(now);
   if (now.driver === 'nfs') return shared(view, now);
   const bricks = bricksAfter(view, now, forbidden(snapshot));
   const keeper = keeperOf(view, now);
@@ -78,6 +81,15 @@ function external(view: View): Wanted | undefined {
     id: 'storage.external-chosen',
     decision,
     sentence: 'the common files are stored outside the cluster, as set in storage.external',
+  };
+}
+
+/** `muster storage move` has copied the files. Their servers continue until it has also copied the last changes. */
+function covered({ driver, keeper, bricks }: StorageDecision): Wanted {
+  return {
+    id: 'storage.move-started',
+    decision: { driver, ...(keeper === undefined ? {} : { keeper }), bricks, covered: true },
+    sentence: 'the web nodes switch to the file system in storage.external',
   };
 }
 

@@ -19,6 +19,8 @@ export const StorageDecision = z.strictObject({
    * are groups of three copies.
    */
   bricks: z.array(NodeId),
+  /** The web nodes mount the external file system over this one, which `muster storage move` still reads. */
+  covered: z.literal(true).exactOptional(),
   /** The time of the decision, ISO 8601. */
   since: z.iso.datetime(),
 });

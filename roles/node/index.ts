@@ -5,6 +5,7 @@ import { cachesLetIn } from '../model/cache-callers.ts';
 import { closureMark } from '../model/closure.ts';
 import { commandMark } from '../model/command.ts';
 import { durabilityMark, failoverMark, timeZoneMark } from '../model/database.ts';
+import { storageMoveMark } from '../model/external-storage.ts';
 import { fingerprint } from '../model/fingerprint.ts';
 import { htaccessMark } from '../model/htaccess.ts';
 import { httpWorkersMark } from '../model/http-workers.ts';
@@ -65,6 +66,7 @@ export const node: Role<NodeSettings> = {
         sessionsMark,
         sessionStoresMark,
         signatureMark,
+        storageMoveMark,
         testPageMark,
         timeZoneMark,
         trustedMark,

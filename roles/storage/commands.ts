@@ -139,6 +139,24 @@ export const endBrick = (): CommandStep => ({
   tells: 'healed',
 });
 
+/** Ends the brick and the program that heals it. Both continue when glusterd ends. Neither has to run. */
+export const endVolume = (why: string): CommandStep[] =>
+  [
+    ['--name', 'glusterfsd'],
+    ['--name', 'glusterfs', '--pidfile', `/run/gluster/shd/${volumeName}/${volumeName}-shd.pid`],
+  ].map((which) =>
+    command(
+      'volume-ended',
+      'end the volume on this node',
+      why,
+      shortTimeoutMs,
+      'start-stop-daemon',
+      '--stop',
+      '--oknodo',
+      ...which,
+    ),
+  );
+
 /** Constant arguments of a command. */
 const words = (text: string): readonly string[] => text.split(' ');
 

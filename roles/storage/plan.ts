@@ -1,5 +1,11 @@
 import { diskOf, diskTrouble } from '../model/disk-report.ts';
-import { ensureFiles, ensurePackages, ensureService, serviceFingerprint } from '../model/ensure.ts';
+import {
+  ensureFiles,
+  ensureOff,
+  ensurePackages,
+  ensureService,
+  serviceFingerprint,
+} from '../model/ensure.ts';
 import { mountSeen } from '../model/mount.ts';
 import type { Observed } from '../model/observed.ts';
 import { paths } from '../model/paths.ts';
@@ -9,7 +15,7 @@ import { type NodeView, selfOf, type View } from '../model/view.ts';
 import type { RoleInput } from '../role.ts';
 import * as commands from './commands.ts';
 import { configOf, markFile } from './files.ts';
-import { endNfs, planNfs, usedByNfs } from './nfs.ts';
+import { endNfs, nfsServer, planNfs, usedByNfs } from './nfs.ts';
 import {
   brickRuns,
   contentSeen,
@@ -34,7 +40,8 @@ import { volumeSteps } from './volume-steps.ts';
  */
 export function plan({ view, observed }: RoleInput<StorageSettings>): readonly Step[] {
   const decision = view.storage;
-  if (decision === undefined || decision.driver === 'external') return [];
+  if (decision === undefined) return [];
+  if (decision.driver === 'external') return endServers(observed);
   if (!onGluster(view))
     return [...folder(observed), ...planNfs(view, observed), ...installAhead(view, observed)];
   const files = configOf(view);
@@ -54,6 +61,13 @@ export function plan({ view, observed }: RoleInput<StorageSettings>): readonly S
     ...endNfs(view, observed),
   ];
   return steps.length === 0 ? healByName(view, observed) : steps;
+}
+
+/** After a move to an external file system. The files stay on the disk. */
+function endServers(observed: Observed): Step[] {
+  const why = 'the common files are stored outside the cluster';
+  const hadVolume = observed.loaded[glusterd.unit] !== undefined;
+  return [...(hadVolume ? commands.endVolume(why) : []), ...ensureOff(observed, [nfsServer, glusterd], why)];
 }
 
 /**

@@ -1,18 +1,9 @@
 import * as z from 'zod';
 import { ApplicationName } from '../model/application.ts';
+import { ExternalMount } from '../model/external-storage.ts';
 import { spreadSetting } from '../model/spread.ts';
 import { copies } from '../model/storage.ts';
 import type { View } from '../model/view.ts';
-
-/** A file system that muster does not manage, in the terms of mount(8). */
-const ExternalMount = z.strictObject({
-  type: z.string().regex(/^[a-z0-9.]+$/, 'must be a file system such as nfs4 or ceph'),
-  source: z.string().regex(/^(?!-)[^\s\p{Cc}]+$/u, 'must be one word such as nas.example:/files'),
-  options: z
-    .string()
-    .regex(/^[^\s\p{Cc}]+$/u, 'must be one word such as rw,noatime')
-    .default('rw'),
-});
 
 /** The operator's settings for the common file system: `storage:` in muster.yml. */
 export const StorageSettings = z.strictObject({

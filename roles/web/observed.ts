@@ -17,6 +17,7 @@ import { apache, fpmOf, packagesOf } from './service.ts';
 import { sessionsPath } from './sessions.ts';
 import type { WebSettings } from './settings.ts';
 import { sharedPackages } from './shared.ts';
+import { mountedPath } from './shared-external.ts';
 import { allExtensionPackages, applicationsOf } from './sites.ts';
 import { needsProxy, routesQuestion, workerProxy } from './worker-proxy.ts';
 import { workerServices } from './workers.ts';
@@ -59,6 +60,7 @@ export function wants(view: View, settings: WebSettings, files: readonly string[
     texts: [
       endpointsConfig,
       sessionsPath,
+      mountedPath,
       ...applicationsOf(view).flatMap(({ name }) => {
         const { state, account } = applicationPaths(name);
         return [state, account];

@@ -1,5 +1,5 @@
-import * as z from 'zod';
 import { ensureFiles, ensurePackages, ensureService, serviceFingerprint } from '../model/ensure.ts';
+import { externalId } from '../model/external-storage.ts';
 import type { Details, Health } from '../model/facts.ts';
 import { mountSeen } from '../model/mount.ts';
 import type { Observed, Question } from '../model/observed.ts';
@@ -8,7 +8,8 @@ import type { FileSpec, Step } from '../model/step.ts';
 import { filesPath } from '../model/storage.ts';
 import { carriersOf, isReachable, selfOf, type View } from '../model/view.ts';
 import { sharedClient, sharedFiles } from './shared-client.ts';
-import { makePoint, mountRemote, secureMount, sharedCommand, showFolder } from './shared-commands.ts';
+import { makePoint, secureMount, sharedCommand, showFolder } from './shared-commands.ts';
+import { externalPackages, hasMounted, planExternal, wantedExternal } from './shared-external.ts';
 import { mountNfs, mountsNfs, nfsClientPackages } from './shared-nfs.ts';
 
 /** The packages that mount the volume. */
@@ -16,12 +17,14 @@ export const volumePackages = ['glusterfs-client'];
 
 /** The packages that the mount needs, by storage driver. */
 export function sharedPackages(view: View): readonly string[] {
+  const external = wantedExternal(view);
+  if (external !== undefined) return externalPackages(external);
   return mountsNfs(view) ? nfsClientPackages : volumePackages;
 }
 
 /** Whether this node uses the volume, mounted or not. */
 export function usesVolume({ storage }: View): boolean {
-  return storage?.driver === 'gluster';
+  return storage?.driver === 'gluster' && storage.covered !== true;
 }
 
 /** The files of the mount. */
@@ -40,6 +43,8 @@ export function planShared(view: View, observed: Observed): Step[] {
 }
 
 function mountShared(view: View, observed: Observed): Step[] {
+  const external = wantedExternal(view);
+  if (external !== undefined) return planExternal(view, external, observed);
   if (usesVolume(view)) return volume(view, observed);
   if (mountsNfs(view)) {
     const missing = ensurePackages(observed, nfsClientPackages, 'the mount of the common files');
@@ -47,7 +52,7 @@ function mountShared(view: View, observed: Observed): Step[] {
   }
   const driver = view.storage?.driver;
   if (driver === undefined || mountSeen(observed.answers['shared']).state !== 'absent') return [];
-  return driver === 'external' ? external(view) : folder();
+  return driver === 'external' ? [] : folder();
 }
 
 /**
@@ -86,7 +91,7 @@ export function reconnectShared(view: View, observed: Observed): Step[] {
   const isCutOff =
     seen.state === 'refuses' && seen.type === 'fuse.glusterfs' && seen.trouble === notConnected;
   const wasSilent = selfOf(view).facts?.details?.web?.['shared'] === 'silent';
-  if (!isCutOff || !wasSilent || !mostBricksWork(view)) return [];
+  if (!usesVolume(view) || !isCutOff || !wasSilent || !mostBricksWork(view)) return [];
   const why = 'its client has lost the servers, which work, and does not connect to them again';
   const fingerprint = serviceFingerprint(sharedClient, sharedFiles(view));
   const restart = { kind: 'service', id: 'shared-reconnected', action: 'restart', tells: 'healed' } as const;
@@ -109,16 +114,6 @@ function folder(): Step[] {
     makePoint(),
     ...showFolder(filesPath, 'rw'),
   ];
-}
-
-const External = z.object({
-  external: z.object({ type: z.string(), source: z.string(), options: z.string() }),
-});
-
-function external({ settings }: View): Step[] {
-  const { data } = External.safeParse(settings['storage']);
-  if (data === undefined) return [];
-  return [makePoint(), ...mountRemote(data.external)];
 }
 
 /**
@@ -162,7 +157,9 @@ export function sharedDetail(view: View, observed: Observed): Details {
   const seen = mountSeen(observed.answers['shared']);
   if (view.storage === undefined || seen.state === 'unknown') return {};
   if (seen.state !== 'answers') return { shared: 'silent' };
+  const external = wantedExternal(view);
+  if (external !== undefined && hasMounted(external, observed))
+    return { shared: 'external', external: externalId(external) };
   if (seen.type === 'fuse.glusterfs') return { shared: 'gluster' };
-  if (seen.type === 'nfs4' && view.storage.driver !== 'external') return { shared: 'nfs' };
-  return { shared: view.storage.driver === 'external' ? 'external' : 'local' };
+  return { shared: seen.type === 'nfs4' ? 'nfs' : 'local' };
 }

@@ -1,5 +1,6 @@
 import { eligible } from '../../../coordinator/decide/choose-nodes.ts';
 import type { Risk } from '../../../coordinator/protocol/cluster.ts';
+import { externalId, externalOf, moveRisks } from '../../../roles/model/external-storage.ts';
 import type { NodeId } from '../../../roles/model/node.ts';
 import { paths } from '../../../roles/model/paths.ts';
 import { copies, healingRisk, holdersOf, type StorageView } from '../../../roles/model/storage.ts';
@@ -16,6 +17,7 @@ export function storageRisks(view: View): Risk[] {
   const bricks = storage.bricks.map((id) => nodeOf(view, id));
   return [
     ...notAnswering(view, members),
+    ...openMove(view, members),
     ...missingCopies(view, storage),
     ...noNfs(view, storage),
     ...noFuse(members, storage),
@@ -30,6 +32,25 @@ function notAnswering(view: View, members: readonly NodeView[]): Risk[] {
   if (names === '') return [];
   const sentence = `The common files do not answer on ${names}: pages work, but uploads fail there.`;
   return [{ code: 'storage-silent', sentence, next: whereToLook(view) }];
+}
+
+/** `muster storage move` waits until only the first of these risks is left. */
+function openMove(view: View, members: readonly NodeView[]): Risk[] {
+  const external = externalOf(view);
+  if (external?.moving !== true) return [];
+  const { source, type } = external;
+  const open = {
+    code: moveRisks.open,
+    sentence: `The move of the common files to ${source} is not complete.`,
+    next: `if the command has ended, run it again on the same node: muster storage move ${source} --type ${type}`,
+  };
+  const web = members.filter(({ roles }) => roles.includes('web'));
+  const names = namesOf(
+    web.filter(({ facts }) => facts?.details?.web?.['external'] !== externalId(external)),
+  );
+  if (names === '') return [open];
+  const sentence = `${source} is not mounted on ${names}: uploads there still go to the former place.`;
+  return [{ code: moveRisks.late, sentence, next: `on ${names}: muster events` }, open];
 }
 
 function whereToLook(view: View): string {

@@ -57,7 +57,7 @@ export async function appPause(
 }
 
 /** Makes a change, and waits until all balancers know it. Throws `peer-unreachable`. */
-async function inForce(
+export async function inForce(
   context: Context,
   client: Client,
   name: string,

@@ -300,3 +300,31 @@ describe('the nodes of the volume', () => {
     ]);
   });
 });
+
+describe('a move to an external file system', () => {
+  const nas = { type: 'nfs4', source: 'nas:/files' };
+  const covered: StorageView = { ...volume(1), covered: true };
+  it.each([
+    { when: 'only the setting asks for it', from: volume(1), external: nas, ids: [] },
+    {
+      when: 'the files of a volume were copied',
+      from: volume(1),
+      external: { ...nas, moving: true },
+      ids: ['storage.move-started'],
+    },
+    {
+      when: 'the files of NFS were copied',
+      from: nfs,
+      external: { ...nas, moving: true },
+      ids: ['storage.move-started'],
+    },
+    { when: 'the last changes are being copied', from: covered, external: { ...nas, moving: true }, ids: [] },
+    { when: 'it is complete', from: covered, external: nas, ids: ['storage.external-chosen'] },
+  ])('decides $ids when $when', ({ from, external, ids: wanted }) => {
+    const seen = {
+      ...view([node(1, holding(1))], from),
+      settings: { storage: { driver: 'external', external } },
+    };
+    expect(keepStorage(seen, { revision: 1, entries: {} }, now).map(({ id }) => id)).toEqual(wanted);
+  });
+});

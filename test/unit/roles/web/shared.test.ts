@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { externalId } from '../../../../roles/model/external-storage.ts';
 import type { Facts } from '../../../../roles/model/facts.ts';
 import { mountStatus } from '../../../../roles/model/mount.ts';
 import { type Answer, nothingObserved, type Observed } from '../../../../roles/model/observed.ts';
@@ -8,6 +9,7 @@ import type { NodeView, View } from '../../../../roles/model/view.ts';
 import { web } from '../../../../roles/web/index.ts';
 import { WebSettings } from '../../../../roles/web/settings.ts';
 import { planShared, reconnectShared, sharedFilesOf } from '../../../../roles/web/shared.ts';
+import { mountedPath } from '../../../../roles/web/shared-external.ts';
 import { applySteps } from '../../../support/apply-steps.ts';
 import { expectConvergence } from '../../../support/convergence.ts';
 import { nodeOf, ready, recordOf, viewOf } from '../../../support/sketches.ts';
@@ -82,12 +84,55 @@ describe('the mount of the common files', () => {
     const mount = { type: 'nfs4', source: 'nas:/files', options: 'rw,soft' };
     const seen = { ...view(external), settings: { storage: { external: mount } } };
     expect(actions(seen, at(nothing))).toEqual([
+      'packages',
       'install -d -m 0555 /var/lib/muster/shared',
       `mkdir -p -m 0700 ${hidden} ${hidden}/remote`,
       `mount -t nfs4 -o rw,soft nas:/files ${hidden}/remote`,
       ...shown(`${hidden}/remote`, 'rw,soft'),
       `umount --lazy ${hidden}/remote`,
+      `write ${mountedPath}`,
     ]);
+  });
+
+  const nas = { type: 'ceph', source: 'mon:/web', options: 'rw' };
+  const covered: StorageView = { ...volume, covered: true };
+  it.each([
+    { when: 'the move begins', storage: covered, top: 'n.muster:muster', noted: '', does: ['mount'] },
+    {
+      when: 'the client has started again',
+      storage: covered,
+      top: 'n.muster:muster',
+      noted: externalId(nas),
+      does: ['mount'],
+    },
+    { when: 'it has switched', storage: covered, top: 'mon:/web', noted: externalId(nas), does: [] },
+    {
+      when: 'the move is complete',
+      storage: external,
+      top: 'mon:/web',
+      noted: externalId(nas),
+      does: ['stop'],
+    },
+    {
+      when: 'the source has changed',
+      storage: external,
+      top: 'old:/web',
+      noted: 'other',
+      does: ['stop', 'mount'],
+    },
+  ])('plans $does for a move when $when', ({ storage, top, noted, does }) => {
+    const shared: Answer = {
+      ok: true,
+      status: mountStatus.answers,
+      text: JSON.stringify({ source: top, type: 'any' }),
+    };
+    const observed = {
+      ...at(shared),
+      texts: { [mountedPath]: noted },
+      loaded: { 'muster-shared.service': 'x' },
+    };
+    const planned = actions({ ...view(storage), settings: { storage: { external: nas } } }, observed);
+    expect(planned.flatMap((one) => /^(stop|mount(?= -t))/.exec(one)?.[0] ?? [])).toEqual(does);
   });
 
   it('waits until the volume can be mounted', () => {
