@@ -23,13 +23,13 @@ readonly user_map=/proc/self/uid_map
 readonly links=/sys/class/net
 
 # The ports of muster: 80 HTTP; 443 HTTPS (TCP) and HTTP/3 (UDP); 3306, 3307 access to the database; 7700 gossip (TCP)
-# and heartbeats (UDP); 7701 API; 7702, 7703 etcd; 8080 nginx; 8081 Apache; 8082 HAProxy for caches; 8083 Apache for
-# releases that are being checked; 8084 HAProxy for workers; 11211 memcached; 24007, 49152 to 49154
+# and heartbeats (UDP); 7701 API; 7702, 7703 etcd; 7706 logs; 8080 nginx; 8081 Apache; 8082 HAProxy for caches; 8083 Apache
+# for releases that are being checked; 8084 HAProxy for workers; 11211 memcached; 24007, 49152 to 49154
 # GlusterFS.
-readonly ports='80 443 443/udp 3306 3307 7700 7700/udp 7701 7702 7703 8080 8081 8082 8083 8084 11211 24007 49152 49153 49154'
+readonly ports='80 443 443/udp 3306 3307 7700 7700/udp 7701 7702 7703 7706 8080 8081 8082 8083 8084 11211 24007 49152 49153 49154'
 # The ports that other machines must reach. The firewall of muster opens them only to the nodes that use them.
 # 16000 to 17605: the Redis and the memcached of each application. One rule of iptables takes 15 numbers, and these are 15.
-readonly reached_ports='80 443 3306 7700 7700/udp 7701 7703 8080-8082 8084 11211 16000-17605 24007 49152-49154'
+readonly reached_ports='80 443 3306 7700 7700/udp 7701 7703-7706 8080-8084 11211 16000-17605 24007 49152-49154'
 # The same for a witness. It runs only the agent and etcd.
 readonly witness_ports='7700 7700/udp 7701 7702 7703'
 readonly witness_reached_ports='7700 7700/udp 7701 7703'

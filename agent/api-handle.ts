@@ -21,7 +21,7 @@ import { MusterError } from '../roles/model/errors.ts';
 import { type Facts, hasMark } from '../roles/model/facts.ts';
 import type { NodeId } from '../roles/model/node.ts';
 import { paths } from '../roles/model/paths.ts';
-import type { Clock, Files, Questions, Snapshot } from '../roles/model/ports.ts';
+import type { Clock, Commands, Files, Questions, Snapshot } from '../roles/model/ports.ts';
 import type { View } from '../roles/model/view.ts';
 import { testAlerts } from './alerts/test-alert.ts';
 import type { AgentHandle } from './api/agent-handle.ts';
@@ -36,6 +36,7 @@ import { statusOf } from './api/status.ts';
 import { applicationHandle } from './apps/app-handle.ts';
 import { type BackupHandleParts, backupHandle } from './backup/backup-handle.ts';
 import { type ServerHandleParts, serverHandle } from './database/server-handle.ts';
+import { drillHandle } from './drill/drill-handle.ts';
 import { askOutside } from './host/outside.ts';
 import { type PayloadFiles, payloadFiles } from './host/payload-files.ts';
 import { openAuthority } from './identity/authority.ts';
@@ -52,6 +53,7 @@ import { inspectToken, listTokens } from './identity/tokens.ts';
 import type { ApplicationHandle } from './leader/operator/app-decider.ts';
 import { createDecider } from './leader/operator/create-decider.ts';
 import type { Decider } from './leader/operator/decider.ts';
+import { logsHandle } from './logs/logs-handle.ts';
 import type { DuplicateIdentity } from './membership/duplicate-identity.ts';
 import type { Gossip } from './membership/join-gossip.ts';
 import type { Tombstone } from './membership/messages.ts';
@@ -73,6 +75,7 @@ import { upgradeHandle } from './upgrade/upgrade-handle.ts';
 export interface HandleParts extends ServerHandleParts, Pick<BackupHandleParts, 'backups'> {
   readonly version: string;
   readonly files: Files;
+  readonly commands: Commands;
   readonly clock: Clock;
   readonly questions: Questions;
   readonly journal: Journal;
@@ -161,6 +164,8 @@ export function agentHandle(parts: HandleParts): AgentHandle {
     upgrade: upgradeHandle({ ...parts, peers: source.peers }),
     applications: parts.applications,
     testAlerts: parts.testAlerts,
+    logs: logsHandle(source.peers),
+    drill: drillHandle(parts),
     figures: (node, range) => historyOf(measured, node, range),
     traffic: (node) => trafficOf(measured, node),
     metrics: async (view) =>

@@ -59,12 +59,15 @@ const local: LocalVerbs = {
   },
 };
 
-async function connect(): Promise<Client> {
+async function connect(how?: { readonly uninterrupted: true }): Promise<Client> {
   const { socketPath } = await import('../coordinator/protocol/cluster.ts');
   const { createClient } = await import('../coordinator/cli/client.ts');
   const { awaitAgent } = await import('./host/await-agent.ts');
   await awaitAgent(socketPath);
-  return createClient({ socketPath, signal: interrupt.signal });
+  return createClient({
+    socketPath,
+    signal: how === undefined ? interrupt.signal : new AbortController().signal,
+  });
 }
 
 /** If the reader of the output ends early (`muster events | head`), this is not an error. */

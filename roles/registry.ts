@@ -7,6 +7,7 @@ import { db } from './db/index.ts';
 import { DbSettings } from './db/settings.ts';
 import { AlertSettings } from './model/alerts.ts';
 import { BackupSettings } from './model/backup.ts';
+import { LogSettings } from './model/logs.ts';
 import { MailSettings } from './model/mail.ts';
 import { MetricsSettings } from './model/metrics.ts';
 import { ClusterSettings } from './model/settings.ts';
@@ -41,5 +42,6 @@ export const Settings = z.strictObject({
   mail: MailSettings.exactOptional(),
   alerts: AlertSettings.exactOptional(),
   metrics: MetricsSettings.exactOptional(),
+  logs: LogSettings.exactOptional(),
 });
 export type Settings = z.infer<typeof Settings>;

@@ -12,6 +12,7 @@ export interface Connection {
     readonly socket?: {
       readonly authorized?: boolean;
       readonly remoteAddress?: string | undefined;
+      readonly remotePort?: number | undefined;
       getPeerCertificate?(): { readonly subject?: { readonly CN?: string | string[] } };
       getPeerX509Certificate?(): X509Certificate | undefined;
     };

@@ -34,6 +34,7 @@ import type { Decided } from '../../roles/model/decisions.ts';
 import type { Event } from '../../roles/model/event.ts';
 import type { NodeId, NodeRecord } from '../../roles/model/node.ts';
 import type { View } from '../../roles/model/view.ts';
+import type { DrillHandle } from '../drill/drill-handle.ts';
 import type { PayloadFiles } from '../host/payload-files.ts';
 import type { ShownKey } from '../identity/certificate-proof.ts';
 import type { DeployKeyHandle } from '../identity/deploy-keys.ts';
@@ -41,6 +42,7 @@ import type { RenewRequest } from '../identity/renewal.ts';
 import type { InspectedToken, ListedToken } from '../identity/tokens.ts';
 import type { ApplicationHandle } from '../leader/operator/app-decider.ts';
 import type { Decider } from '../leader/operator/decider.ts';
+import type { LogsHandle } from '../logs/logs-handle.ts';
 
 /** Data about the databases of applications that is not in the decisions. */
 export interface DatabasesHandle {
@@ -192,4 +194,6 @@ export interface AgentHandle {
   /** Sends a test message in all ways that are set up. */
   testAlerts(view: View): Promise<readonly AlertTestReport['ways'][number][]>;
   readonly applications: ApplicationHandle;
+  readonly logs: LogsHandle;
+  readonly drill: DrillHandle;
 }

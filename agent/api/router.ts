@@ -21,9 +21,11 @@ import {
 import { serverRoutes } from './routes/database-servers.ts';
 import { decisionRoutes } from './routes/decisions.ts';
 import { deployKeyRoutes } from './routes/deploy-keys.ts';
+import { drillRoute } from './routes/drill.ts';
 import { eventsRoute } from './routes/events.ts';
 import { historyRoutes } from './routes/history.ts';
 import { joinRoutes } from './routes/join.ts';
+import { logRoutes } from './routes/logs.ts';
 import { nodeRoutes, whyRoute } from './routes/nodes.ts';
 import { operatorRoutes } from './routes/operators.ts';
 import { settingsRoutes } from './routes/settings.ts';
@@ -56,6 +58,8 @@ export function createApp(parts: AppParts): App {
   cacheRoutes(app, parts);
   alertRoutes(app, parts);
   historyRoutes(app, parts);
+  logRoutes(app, parts);
+  drillRoute(app, parts);
   joinRoutes(app, parts);
   databaseRoutes(app, parts);
   serverRoutes(app, parts);

@@ -4,6 +4,7 @@ import { debianRelease } from '../../roles/model/debian-releases.ts';
 import { deviceDetails } from '../../roles/model/devices.ts';
 import { messageOf } from '../../roles/model/errors.ts';
 import type { Details } from '../../roles/model/facts.ts';
+import { logSettingsOf } from '../../roles/model/logs.ts';
 import { filesDetails } from '../../roles/model/needs.ts';
 import { paths } from '../../roles/model/paths.ts';
 import type { Commands, Packages, Questions, Random, Services } from '../../roles/model/ports.ts';
@@ -12,6 +13,7 @@ import type { View } from '../../roles/model/view.ts';
 import { missingDetails } from '../../roles/model/volume-needs.ts';
 import { roles } from '../../roles/registry.ts';
 import { type Alerts, alertPeriodMs } from '../alerts/alerts.ts';
+import { trimLogs } from '../host/collected-logs.ts';
 import { DiskProbe } from '../host/disk-probe.ts';
 import { interfacesOf, interfaceWith } from '../host/hardware/interfaces.ts';
 import { loadPerCore } from '../host/hardware/load.ts';
@@ -68,6 +70,10 @@ const interfacePeriodMs = 2_000;
 
 /** How often a node without the store asks whether the authority of the cluster was replaced. */
 const authorityPeriodMs = 30_000;
+
+/** In this time, a flood of logs does not fill a disk. */
+const logsPeriodMs = 60_000;
+const dayMs = 86_400_000;
 
 /** Updates the node's own facts and keeps its certificate valid. */
 export async function watchSelf(parts: WatchSelfParts): Promise<void> {
@@ -132,6 +138,11 @@ export async function watchSelf(parts: WatchSelfParts): Promise<void> {
     start(parts, measurePeriodMs, async () => {
       files = await fileMeasure.run();
       publish();
+    }),
+    start(parts, logsPeriodMs, async () => {
+      const view = parts.view();
+      if (view !== undefined)
+        await trimLogs(new Date(parts.clock.now().getTime() - logSettingsOf(view).days * dayMs));
     }),
     start(parts, heapPeriodMs, async () => giveMemoryBack()),
     start(parts, ownPeriodMs, async () => {

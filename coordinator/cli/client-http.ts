@@ -38,6 +38,19 @@ export async function* linesOf(request: HttpRequest): AsyncGenerator<string> {
   }
 }
 
+/** Returns the lines of an answer that the agent gets from another node, without its signs of life. */
+export async function* filledLines(request: HttpRequest): AsyncGenerator<string> {
+  for await (const line of linesOf(request)) {
+    if (line.startsWith('! '))
+      throw new MusterError('peer-unreachable', {
+        what: 'the answer of another node is incomplete',
+        why: line.slice(2),
+        next: 'muster status',
+      });
+    if (line !== '') yield line;
+  }
+}
+
 /** Parses a body with its schema. Throws if they do not match. */
 export function parse<Report>(schema: z.ZodType<Report>, path: string, body: string): Report {
   try {

@@ -32,12 +32,13 @@ import {
 } from '../protocol/cluster.ts';
 import { type HistoryRange, HistoryReport, TrafficReport } from '../protocol/history.ts';
 import type { HttpRequest } from '../protocol/http.ts';
+import { type LogsQuery, logsPath } from '../protocol/logs.ts';
 import { ClusterPlanReport, type DomainChange, WhyReport } from '../protocol/placement.ts';
 import { RejoinReport, type RejoinRequest } from '../protocol/rejoin.ts';
 import { type AlertsClient, alertsClient } from './alert/client.ts';
 import { type ApplicationClient, applicationClient } from './app/client.ts';
 import { type BackupsClient, backupsClient } from './backup/client.ts';
-import { type Change, linesOf, parse, send } from './client-http.ts';
+import { type Change, filledLines, linesOf, parse, send } from './client-http.ts';
 import { type DatabasesClient, databasesClient, type ServersClient, serversClient } from './db/client.ts';
 import { type OperatorsClient, operatorsClient } from './operator/client.ts';
 import { type UpgradeClient, upgradeClient } from './upgrade/client.ts';
@@ -54,6 +55,10 @@ export interface Client
   events(limit: number): Promise<EventsReport>;
   /** The newest `limit` events, then each new one, until the agent or the operator ends the stream. */
   followEvents(limit: number): AsyncIterable<Event>;
+  /** The lines of the collected logs. Throws `peer-unreachable`, also if their node fails meanwhile. */
+  logs(query: LogsQuery): AsyncIterable<string>;
+  /** Cuts a node off. Yields once when it is off, and ends when it is back. The signal brings it back early. */
+  drill(node: string, seconds: number, early: AbortSignal): AsyncIterable<string>;
   plan(): Promise<PlanReport>;
   clusterPlan(): Promise<ClusterPlanReport>;
   doctor(): Promise<DoctorReport>;
@@ -129,6 +134,14 @@ export function createClient({ socketPath, signal, headers: always = {} }: Clien
     status: () => ask(StatusReport, '/v1/status'),
     events: (limit) => ask(EventsReport, `/v1/events?limit=${String(limit)}`),
     followEvents: (limit) => follow(base, limit),
+    logs: (query) => filledLines({ ...base, path: logsPath(query) }),
+    drill: (node, seconds, early) =>
+      filledLines({
+        ...base,
+        signal: AbortSignal.any([signal, early]),
+        method: 'POST',
+        path: `${pathOf(node)}/drill?seconds=${String(seconds)}`,
+      }),
     plan: () => ask(PlanReport, '/v1/plan'),
     clusterPlan: () => ask(ClusterPlanReport, '/v1/plan/cluster'),
     doctor: () => ask(DoctorReport, '/v1/doctor'),

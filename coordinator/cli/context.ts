@@ -103,8 +103,8 @@ export interface Context {
   readonly version: () => Promise<string>;
   readonly out: Output;
   readonly err: Output;
-  /** Connects when first called, so that help texts are fast. */
-  readonly connect: () => Promise<Client>;
+  /** Connects when first called, so that help texts are fast. `uninterrupted`: for tidying up after an interrupt. */
+  readonly connect: (how?: { readonly uninterrupted: true }) => Promise<Client>;
   readonly operator: Operator;
   /** Aborts when the operator interrupts the program. */
   readonly signal: AbortSignal;

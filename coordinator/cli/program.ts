@@ -1,4 +1,5 @@
 import { Command } from 'commander';
+import { adviceVerbs } from './advise/commands.ts';
 import { alertVerbs } from './alert/commands.ts';
 import { applicationVerbs } from './app/commands.ts';
 import { backupVerbs } from './backup/commands.ts';
@@ -10,13 +11,16 @@ import type { Context, LocalVerbs } from './context.ts';
 import { dashboardVerb } from './dashboard/commands.ts';
 import { dbVerbs } from './db/commands.ts';
 import { exitLines } from './declare-verb.ts';
+import { drillVerb } from './drill/commands.ts';
 import { type ExitName, exitCodes } from './exit-codes.ts';
+import { logVerbs } from './logs/commands.ts';
 import { machineVerbs, selfVerbs } from './machine/commands.ts';
 import { nodeVerbs } from './node/commands.ts';
 import { operatorVerbs } from './operator/commands.ts';
 import { rolloutVerbs } from './rollout/commands.ts';
 import { settingsVerbs } from './settings/commands.ts';
 import { storageVerbs } from './storage/commands.ts';
+import { supportVerb } from './support/commands.ts';
 import { tokenVerbs } from './token/commands.ts';
 import { upgradeVerb } from './upgrade/commands.ts';
 
@@ -36,6 +40,7 @@ export function createProgram(context: Context, local: LocalVerbs, exit: (code: 
     });
   readingVerbs(program, context, exit);
   dashboardVerb(program, local);
+  logVerbs(program, context, exit);
   settingsVerbs(program, context, exit);
   applicationVerbs(program, context, exit);
   rolloutVerbs(program, context, exit);
@@ -48,6 +53,9 @@ export function createProgram(context: Context, local: LocalVerbs, exit: (code: 
   storageVerbs(program, context, exit);
   backupVerbs(program, context, exit);
   alertVerbs(program, context, exit);
+  drillVerb(program, context, exit);
+  adviceVerbs(program, context, exit);
+  supportVerb(program, context, exit);
   upgradeVerb(program, context, exit);
   machineVerbs(program, local, exit);
   rejoinVerb(program, context, exit);

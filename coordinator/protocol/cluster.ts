@@ -87,10 +87,7 @@ export const StatusReport = z.strictObject({
 });
 export type StatusReport = z.infer<typeof StatusReport>;
 
-/**
- * `GET /v1/events?after=N&limit=N`. With `follow=1` the answer is NDJSON, one event per line, until the client
- * closes.
- */
+/** `GET /v1/events?after=N&limit=N`. With `follow=1` the answer is NDJSON, one event per line, until the client closes. */
 export const EventsReport = z.strictObject({
   schemaVersion: z.literal(schemaVersion),
   events: z.array(Event),
@@ -147,6 +144,8 @@ export const NodeReport = z.strictObject({
   /** Absent until the node has sent its first facts. */
   hardware: Hardware.optional(),
   ...Devices.shape,
+  /** How many PHP pages a web node handles at a time. */
+  phpWorkers: z.int().optional(),
   /** Package name to version. */
   versions: z.record(z.string(), z.string()),
 });

@@ -91,9 +91,10 @@ export class PeerApi {
     node: PeerPlace,
     path: string,
     signal: AbortSignal,
+    method: PeerRequest['method'] = 'GET',
   ): Promise<{ readonly status: number; readonly stream: Readable }> {
     try {
-      const asked = this.#request(node, { method: 'GET', path });
+      const asked = this.#request(node, { method, path });
       const stream = await sendRequest({ ...asked, agent: false, signal });
       // The error is necessary. Without it, a reader waits forever for the next part of a closed stream.
       stream.setTimeout(this.#silenceMs, () => stream.destroy(new Error('it is silent')));

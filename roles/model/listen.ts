@@ -16,6 +16,8 @@ export const listen = {
   metrics: 7704,
   /** The agent, for clients with a deploy key, on every address of a balancer. Closed while there is no such key. */
   deploys: 7705,
+  /** rsyslog on a log node, for the other nodes. */
+  logs: 7706,
   /** Apache, on the node's own address. */
   web: 8081,
   /** Apache, on loopback. It serves releases of applications that are not checked yet. */

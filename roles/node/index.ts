@@ -24,6 +24,7 @@ import { rateMark, trustedMark } from '../model/trusted-proxies.ts';
 import type { Role } from '../role.ts';
 import { firewallInForce } from './firewall.ts';
 import { health } from './health.ts';
+import { forwardingDetails, logForwarder } from './log-forwarding.ts';
 import { memberDetails } from './member.ts';
 import { packages, wants } from './observed.ts';
 import { plan, serviceSteps } from './plan.ts';
@@ -38,8 +39,8 @@ export const node: Role<NodeSettings> = {
   summary: 'provides host names, the store of decisions and the firewall',
   packages: () => packages,
   settings: NodeSettings,
-  units: [etcdUnit, firewall.unit],
-  ports: [listen.etcdClient, listen.etcdPeer],
+  units: [etcdUnit, firewall.unit, logForwarder.unit],
+  ports: [listen.etcdClient, listen.etcdPeer, listen.logs],
   folder: paths.state,
   services: ({ view }) => [...(runsEtcd(view) ? [etcd(view)] : []), ...(hasSystemd(view) ? [firewall] : [])],
   wants: ({ view }) => wants(view),
@@ -76,6 +77,7 @@ export const node: Role<NodeSettings> = {
     return {
       ...marks,
       ...memberDetails(input.view, input.observed, settled),
+      ...forwardingDetails(input.view, input.observed),
       ...cachesLetIn(input.view, input.observed),
     };
   },

@@ -3,6 +3,7 @@ import { hostsCopyPath } from '../model/hosts-copy.ts';
 import { mailSettingsOf } from '../model/mail.ts';
 import type { Question, Wants } from '../model/observed.ts';
 import { selfOf, type View } from '../model/view.ts';
+import { forwardingWants } from './log-forwarding.ts';
 import { memberWants } from './member.ts';
 import { firewallPaths } from './nft.ts';
 import { strayServices } from './packaged.ts';
@@ -49,17 +50,18 @@ export function wants(view: View): Wants {
       ...rotationPackages(view),
       ...mailPackages(view),
       ...unattendedWants.packages,
+      ...forwardingWants.packages,
     ],
     files: [
       hostsPath,
       ...files,
-      ...(systemd ? [hostsCopyPath, ...firewallPaths] : []),
+      ...(systemd ? [hostsCopyPath, ...firewallPaths, ...forwardingWants.files] : []),
       ...unattendedWants.files,
     ],
     texts: [hostsPath, ...(systemd ? [rulesPath, outgoingPortsPath] : [])],
     services: [
       ...(runsEtcd(view) ? [etcd(view)] : []),
-      ...(systemd ? [firewall] : []),
+      ...(systemd ? [firewall, ...forwardingWants.services] : []),
       ...strayServices(view),
     ],
     questions: { ...questions, own: ownAddress(view), ...(systemd ? { firewall: firewallTable } : {}) },

@@ -1,5 +1,6 @@
 import { withHttpWorkers } from '../model/http-workers.ts';
 import { listen } from '../model/listen.ts';
+import { logNodesOf } from '../model/logs.ts';
 import type { RoleName } from '../model/node.ts';
 import { redisInstances } from '../model/redis.ts';
 import { sessionStoresOf } from '../model/session-stores.ts';
@@ -66,7 +67,9 @@ export function openPortsOf(view: View): readonly OpenPort[] {
   const members = etcdNodesOf(view);
   const peers = members.length > 1 && members.includes(self);
   const store = peers ? [{ port: listen.etcdPeer, from: addresses(view, members) }] : [];
-  return [...store, ...open, ...ofApplications].sort((a, b) => a.port - b.port);
+  const keepsLogs = view.nodes.length > 1 && logNodesOf(view).includes(self);
+  const logs = keepsLogs ? [{ port: listen.logs, from: addresses(view, view.nodes) }] : [];
+  return [...store, ...logs, ...open, ...ofApplications].sort((a, b) => a.port - b.port);
 }
 
 /** The addresses of the nodes, including this node's own, without duplicates and sorted. */

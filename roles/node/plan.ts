@@ -3,6 +3,7 @@ import type { Step } from '../model/step.ts';
 import type { RoleInput } from '../role.ts';
 import { ensureFirewall } from './firewall.ts';
 import { ensureHosts, ensureHostsCopy } from './hosts.ts';
+import { ensureForwarding } from './log-forwarding.ts';
 import { ensureMember } from './member.ts';
 import { mailPackages, packagesOf, rotationPackages } from './observed.ts';
 import { ensureStraysOff } from './packaged.ts';
@@ -33,5 +34,6 @@ export function plan(input: RoleInput<NodeSettings>): readonly Step[] {
     ...ensurePackages(observed, rotationPackages(view), 'the rotation of logs'),
     ...ensurePackages(observed, mailPackages(view), 'mails to the operator'),
     ...ensureUnattended(view, observed),
+    ...ensureForwarding(view, observed),
   ];
 }

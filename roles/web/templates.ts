@@ -161,7 +161,7 @@ export function apacheConfig(input: ApacheInput): string {
     '',
     `ErrorLog ${errorLog}`,
     'LogLevel warn',
-    'LogFormat "%a %l %u %t \\"%r\\" %>s %O \\"%{Referer}i\\" \\"%{User-Agent}i\\"" combined',
+    'LogFormat "%a %l %u %t \\"%r\\" %>s %O \\"%{Referer}i\\" \\"%{User-Agent}i\\" %{ms}T" combined',
     '',
     '<Directory />',
     '  Options None',

@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream';
 import * as z from 'zod';
 import { certificateReport } from '../../agent/api/certificate-report.ts';
 import { statusReport } from '../../agent/api/status.ts';
@@ -45,6 +46,8 @@ export function fakeClient(part: Partial<Client> = {}, view: View = lonelyView()
     changes,
     orders,
     ...nodeAnswers(view, orders),
+    logs: () => Readable.from([]),
+    drill: () => Readable.from(['off']),
     ...tokenAnswers(orders),
     ...certificateAnswers(orders),
     applications: fakeApplications(orders),

@@ -178,6 +178,8 @@ export function fakeHandle(part: Partial<AgentHandle> = {}): FakeHandle {
     traffic: async ({ id }) => ({ schemaVersion, node: id, requestsPerSecond: 62 }),
     figures: async ({ id }, range) => ({ schemaVersion, node: id, ...new History().read(range, sampleNow) }),
     metrics: async () => 'muster_info 1\n',
+    logs: { all: async (_view, query) => echo(query), own: echo },
+    drill: { own: async (_view, control) => echo(control), ask: async ({ name }) => echo(name) },
     testAlerts: async () => [{ way: 'mail' }, { way: 'webhook', trouble: 'it is off' }],
     applications: {
       receive: async () => refuse('receive'),
@@ -284,4 +286,9 @@ async function* follow(
     wakes.delete(wake);
     signal.removeEventListener('abort', stop);
   }
+}
+
+/** One line with a value that the handle was given. */
+async function* echo(value: unknown): AsyncGenerator<readonly string[]> {
+  yield [JSON.stringify(value)];
 }

@@ -6,6 +6,10 @@ import { fine } from './finding.ts';
 /** Checks a service that must run on this node. */
 export function service({ service: { label, startedBy }, state }: Examination['services'][number]): Finding {
   const id = `service-${state.unit.replace(/\.service$/, '')}`;
+  if (state.masked === true) {
+    const evidence = `${label} is masked, so it cannot start`;
+    return { id, level: 'failure', evidence, next: `systemctl unmask ${state.unit}` };
+  }
   if (!state.installed) {
     return { id, level: 'failure', evidence: `${label} is not installed`, next: 'muster plan' };
   }

@@ -85,6 +85,7 @@ function nodeReport({ view, assignments, domains }: PlaceInput, node: NodeView):
   const { record, facts } = node;
   const domain = domains[record.id];
   const admittedAt = record.admission?.record.issuedAt;
+  const phpWorkers = Number(facts?.details?.web?.['workers']);
   return {
     schemaVersion,
     node: nodeStatus(node, record.id === view.self),
@@ -94,6 +95,7 @@ function nodeReport({ view, assignments, domains }: PlaceInput, node: NodeView):
     why: { ...assignments[record.id]?.why },
     ...(facts === undefined ? {} : { hardware: facts.hardware }),
     ...devicesIn(facts?.details?.node),
+    ...(Number.isInteger(phpWorkers) ? { phpWorkers } : {}),
     versions: { ...facts?.versions },
   };
 }

@@ -3,7 +3,7 @@ import { ipv4, numberFrom } from '../arguments.ts';
 import type { Context } from '../context.ts';
 import { declareVerb } from '../declare-verb.ts';
 import type { AsData } from '../render/answer.ts';
-import type { EventsOptions, PlanOptions, StatusOptions } from './verbs.ts';
+import type { DoctorOptions, EventsOptions, PlanOptions, StatusOptions } from './verbs.ts';
 
 /** The same limit as in the API. */
 const mostLines = 1000;
@@ -39,11 +39,13 @@ export function readingVerbs(program: Command, context: Context, exit: (code: nu
     summary: 'checks this machine and says what to do',
     description:
       'Checks this machine (services, store of decisions, disk, clock, certificate) and says what to do.',
-    examples: ['muster doctor'],
+    examples: ['muster doctor', 'muster doctor --fix'],
     exits: ['ok', 'failure', 'unreachable'],
   })
     .option('--json', 'print the findings as JSON')
-    .action(async (options: AsData) => {
+    .option('--fix', 'show the corrections that need no decision of yours, and make them')
+    .option('--yes', 'with --fix: do not ask for confirmation', false)
+    .action(async (options: DoctorOptions) => {
       exit(await (await import('./verbs.ts')).doctor(context, options));
     });
 

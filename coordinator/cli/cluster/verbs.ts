@@ -1,6 +1,7 @@
 import { asMusterError, MusterError } from '../../../roles/model/errors.ts';
 import type { Event } from '../../../roles/model/event.ts';
 import type { Client } from '../client.ts';
+import type { Consent } from '../consent.ts';
 import type { Context } from '../context.ts';
 import { exitCodes, exitOfError, exitOfVerdict } from '../exit-codes.ts';
 import { type AsData, answer } from '../render/answer.ts';
@@ -107,11 +108,16 @@ export async function plan(context: Context, options: PlanOptions): Promise<numb
   return report.steps.length === 0 ? exitCodes.ok.code : exitCodes.changes.code;
 }
 
+export interface DoctorOptions extends AsData, Consent {
+  readonly fix?: boolean;
+}
+
 /** `muster doctor`: the exit code shows a failure only for findings of level `failure`, not for warnings. */
-export async function doctor(context: Context, options: AsData): Promise<number> {
+export async function doctor(context: Context, options: DoctorOptions): Promise<number> {
   const client = await context.connect();
   const report = await client.doctor();
   answer(context, report, options, renderFindings);
+  if (options.fix === true) return (await import('./fix.ts')).fixFindings(context, report.findings, options);
   const failed = report.findings.some(({ level }) => level === 'failure');
   return failed ? exitCodes.failure.code : exitCodes.ok.code;
 }

@@ -46,6 +46,8 @@ export const ROLE_PACKAGES = [
   'mariadb-backup',
   'restic',
   'glusterfs-server',
+  'rsyslog',
+  'rsyslog-relp',
   'glusterfs-client',
   'nfs-common',
   'nfs-kernel-server',

@@ -225,7 +225,7 @@ END`,
   *--get-ports) echo 80/tcp ;;
 esac`,
     });
-    const all = '80 443 3306 7700 7700/udp 7701 7703 8080-8082 8084 11211 16000-17605 24007 49152-49154';
+    const all = '80 443 3306 7700 7700/udp 7701 7703-7706 8080-8084 11211 16000-17605 24007 49152-49154';
     const tcp = all.replace(' 7700/udp', '').replaceAll(' ', ',').replaceAll('-', ':');
     const open = [
       `-A user -p tcp -m multiport --dports ${tcp} -j ACCEPT`,
@@ -257,7 +257,7 @@ esac`,
           'tcp dport { 22, 80, 443, 7000-8080, 49152, 49153, 49154 } ct state new accept',
           'counter drop',
         ),
-        closed: '3306 7700/udp 8080-8082 8084 11211 16000-17605 24007',
+        closed: '3306 7700/udp 8080-8084 11211 16000-17605 24007',
         next: 'add these rules to the input chain',
       },
       {

@@ -30,7 +30,7 @@ const listing = (text: string): Observed['answers'] => ({ firewall: { ok: true, 
 describe('the open ports', () => {
   const cases: readonly { what: string; view: View; ports: Readonly<Record<string, string>> }[] = [
     { what: 'of a single node', view: lone, ports: { 8081: '11', 8082: '11' } },
-    { what: 'of the first of three', view: three, ports: { 8081: '11 12 13', 8082: '11' } },
+    { what: 'of the first of three', view: three, ports: { 7706: '11 12 13', 8081: '11 12 13', 8082: '11' } },
     {
       what: 'of a web server without the role balancer',
       view: { ...three, self: nodeView(3).record.id },
@@ -39,12 +39,12 @@ describe('the open ports', () => {
     {
       what: 'of a node without a role',
       view: cluster([['balancer', 'web'], []], 2),
-      ports: {},
+      ports: { 7706: '11 12' },
     },
     {
       what: 'of every role',
       view: cluster([['balancer'], ['cache', 'db'], ['web'], ['db', 'storage']], 2),
-      ports: { 3306: '12 13 14', 8080: '11 12', 11211: '12 13' },
+      ports: { 3306: '12 13 14', 7706: '11 12 13 14', 8080: '11 12', 11211: '12 13' },
     },
   ];
   it.each(cases)('$what', ({ view, ports }) => {
@@ -61,7 +61,8 @@ describe('the open ports', () => {
       node.facts === undefined ? node : { ...node, facts: { ...node.facts, applied } };
     const seen = (own: string, other: string): readonly string[] => {
       const nodes = [ending(web, { web: other }), ending(db, { db: own })];
-      return openPortsOf({ ...viewOfNodes(nodes), self: db.record.id }).flatMap(({ from }) => from);
+      const open = openPortsOf({ ...viewOfNodes(nodes), self: db.record.id });
+      return open.filter(({ port }) => port === 3306).flatMap(({ from }) => from);
     };
     expect(seen('r1', 'r2')).toEqual(['10.77.0.11', '10.77.0.12']);
     expect(seen('r1', '')).toEqual(['10.77.0.12']);

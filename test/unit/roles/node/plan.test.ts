@@ -67,6 +67,12 @@ const firewall = [
   'enable muster-firewall.service',
   'start muster-firewall.service',
   'install logrotate',
+  'install rsyslog rsyslog-relp',
+  'disable rsyslog.service',
+  'write /etc/muster/logs.conf',
+  'write /etc/systemd/system/muster-logs.service',
+  'enable muster-logs.service',
+  'start muster-logs.service',
 ];
 
 describe('the plan of a node', () => {
@@ -183,13 +189,15 @@ test('the agent observes the services of the role and those that must stay disab
   const units = (view: View): string[] =>
     node.wants({ view, settings: {} }).services.map((service) => service.unit);
   const ofRoles = ['nginx.service', 'memcached.service', 'mariadb.service', 'glusterd.service'];
-  const strays = ['etcd.service', ...ofRoles];
+  const strays = ['muster-logs.service', 'rsyslog.service', 'etcd.service', ...ofRoles];
   const own = ['muster-etcd.service', 'muster-firewall.service'];
   expect(units(systemd)).toEqual([...own, ...strays]);
   expect(units(supervised)).toEqual(['muster-etcd.service']);
   expect(units(second)).toEqual(['muster-firewall.service', ...strays]);
   expect(node.services({ view: second, settings: {} }).map((service) => service.unit)).toEqual([
     'muster-firewall.service',
+    'muster-logs.service',
+    'rsyslog.service',
   ]);
 });
 
@@ -231,5 +239,36 @@ describe('the health of a node', () => {
       (observed) => node.details?.({ view: systemd, settings: {}, observed })['etcdService'],
     );
     expect(said).toEqual(['failed', undefined]);
+  });
+});
+
+describe('the forwarding of logs', () => {
+  const about = (view: View, observed: Observed): string[] =>
+    plan(view, observed)
+      .map(textOf)
+      .filter((text) => /syslog|logs/.test(text));
+
+  test('does not replace another syslog program', () => {
+    expect(about(systemd, { ...bare, packages: { 'syslog-ng-core': '4' } })).toEqual([]);
+  });
+
+  test("leaves the operator's rsyslog running", () => {
+    const running = { unit: 'rsyslog.service', installed: true, active: 'active', enabled: true } as const;
+    const steps = about(systemd, {
+      ...bare,
+      packages: { rsyslog: '8' },
+      services: { [running.unit]: running },
+    });
+    expect(steps).toContain('start muster-logs.service');
+    expect(steps).not.toContain('disable rsyslog.service');
+  });
+
+  test('restarts with a renewed certificate', () => {
+    const before = set(systemd);
+    const files = {
+      ...before.files,
+      '/var/lib/muster/pki/node.crt': { sha256: 'new', mode: 0o644, owner: 'root:root' },
+    };
+    expect(about(systemd, { ...before, files })).toContain('restart muster-logs.service');
   });
 });

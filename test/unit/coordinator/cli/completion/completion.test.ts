@@ -25,8 +25,8 @@ const live: LiveWords = async (placeholder) => known[placeholder] ?? [];
 const options = '--json --help --debug';
 
 test.each([
-  [['st'], 'status'],
-  [['s'], 'status settings'],
+  [['sta'], 'status'],
+  [['s'], 'status settings storage support-bundle'],
   [['node', ''], 'ls show drain undrain set rm'],
   [['role', ''], 'set forbid auto'],
   [['token', ''], 'create ls revoke inspect'],

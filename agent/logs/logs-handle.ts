@@ -1,0 +1,47 @@
+import { text } from 'node:stream/consumers';
+import { reportedError } from '../../coordinator/protocol/cluster.ts';
+import { type LogsQuery, logsPath } from '../../coordinator/protocol/logs.ts';
+import type { PeerApi } from '../../coordinator/protocol/peer-client.ts';
+import { MusterError } from '../../roles/model/errors.ts';
+import { logNodesOf } from '../../roles/model/logs.ts';
+import type { View } from '../../roles/model/view.ts';
+import { readLogs, wholeLines } from '../host/collected-logs.ts';
+import { logPattern } from './log-pattern.ts';
+
+type Lines = AsyncIterable<readonly string[]>;
+
+/** The collected logs. The lines come several at a time. */
+export interface LogsHandle {
+  /** Asks the first log node whose agent answers. Throws `peer-unreachable`. */
+  all(view: View, query: LogsQuery, signal: AbortSignal): Promise<Lines>;
+  /** Reads the files of this node. */
+  own(query: LogsQuery, signal: AbortSignal): Lines;
+}
+
+export function logsHandle(peers: Pick<PeerApi, 'open'>): LogsHandle {
+  const own: LogsHandle['own'] = (query, signal) =>
+    readLogs({ ...query, pattern: logPattern(query), follow: query.follow === '1' }, signal);
+  return {
+    own,
+    all: async (view, query, signal) => {
+      const logNodes = logNodesOf(view);
+      const record = logNodes.find(({ verdict }) => verdict === 'alive')?.record;
+      if (record === undefined) throw noLogNode(logNodes.map((node) => node.record.name));
+      if (record.id === view.self) return own(query, signal);
+      const { status, stream } = await peers.open(record, logsPath(query, true), signal);
+      if (status === 200) return wholeLines(stream);
+      throw reportedError(await text(stream)) ?? noLogNode([record.name]);
+    },
+  };
+}
+
+function noLogNode(names: readonly string[]): MusterError {
+  return new MusterError('peer-unreachable', {
+    what: 'the collected logs are not available',
+    why:
+      names.length === 0
+        ? 'no node has systemd and rsyslog'
+        : `no answer comes from ${names.join(' and ')}, where they are kept`,
+    next: 'for the logs of this node: journalctl, or muster app logs APP',
+  });
+}

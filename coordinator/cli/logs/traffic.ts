@@ -1,0 +1,60 @@
+import type { LogLine } from '../../protocol/logs.ts';
+
+/** How often something happened, and the time of its requests together. */
+export interface Tally {
+  count: number;
+  totalMs: number;
+}
+
+/** Apache's format `combined`, and the milliseconds of the request. Former versions of muster did not log those. */
+const request =
+  /^\S+ \S+ .*?\] "(?<method>\S+) (?<path>[^\s?"]*)(?:[^"\\]|\\.)*" (?<status>\d{3}) \S+ "(?:[^"\\]|\\.)*" "(?<agent>(?:[^"\\]|\\.)*)"(?: (?<ms>\d+))?$/;
+
+/** The first word of a user agent that names a crawler. Any client can claim any name. */
+const crawler = /[\w-]{0,40}(bot|spider|crawler|slurp|externalhit|externalagent)\b/i;
+
+/** A crawler can ask for any number of different paths. Further ones are counted together. */
+const mostKeys = 20_000;
+const longestKey = 160;
+
+/** Counts the lines of the access logs and the error logs of applications. */
+export class Traffic {
+  requests = 0;
+  /** By application and path. */
+  readonly pages = new Map<string, Tally>();
+  /** Answers with status 5xx by page, and messages of PHP and Apache. */
+  readonly errors = new Map<string, Tally>();
+  readonly crawlers = new Map<string, Tally>();
+
+  add({ source, message }: LogLine): void {
+    const [, app, kind] = /^site-(.+)-(access|error)$/.exec(source) ?? [];
+    if (kind === 'error') count(this.errors, `${app}: ${causeOf(message)}`);
+    const found = kind === 'access' ? request.exec(message)?.groups : undefined;
+    if (found === undefined) return;
+    const { method, path = '', status, agent = '', ms = '0' } = found;
+    // /orders/17 and /orders/18 are the same page.
+    const page = `${app}: ${method} ${path.replaceAll(/(?<=\/)(\d+|[\da-f-]{16,})(?=\/|$)/g, 'N')}`;
+    this.requests += 1;
+    count(this.pages, page, Number(ms));
+    if (Number(status) >= 500) count(this.errors, `${page} answers ${status}`);
+    const name = crawler.exec(agent.slice(0, 400))?.[0];
+    if (name !== undefined) count(this.crawlers, name, Number(ms));
+  }
+}
+
+/** A message without what differs between two requests: time, process, client and referrer. */
+function causeOf(message: string): string {
+  return message
+    .replace(/^(\[[^\]]*\] )+/, '')
+    .replace(/^AH01071: Got error '(PHP message: )?/, '')
+    .replace(/, referer:? .*$/, '')
+    .replace(/(\\n|; PHP message: |'$).*/, '')
+    .replaceAll(/\/var\/lib\/muster\/apps\/[^/]+\/releases\/[^/]+\//g, '');
+}
+
+function count(tallies: Map<string, Tally>, text: string, ms = 0): void {
+  const wanted = text.slice(0, longestKey);
+  const key = tallies.has(wanted) || tallies.size < mostKeys ? wanted : '(all others)';
+  const tally = tallies.get(key) ?? { count: 0, totalMs: 0 };
+  tallies.set(key, { count: tally.count + 1, totalMs: tally.totalMs + ms });
+}

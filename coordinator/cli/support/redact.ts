@@ -1,0 +1,20 @@
+const removed = '[removed]';
+
+/** What may be secret or personal in settings, events and logs, each with its replacement. */
+const secrets: readonly (readonly [RegExp, string])[] = [
+  [/-----BEGIN [A-Z ]*PRIVATE KEY-----.*?-----END [A-Z ]*PRIVATE KEY-----/gs, removed],
+  [/\bmuster1\.[\w.-]+/g, removed],
+  // The account, the path and the query of a URL. The path of a webhook is its password.
+  [/\b([a-z][a-z\d+]*:\/\/)(?:[^\s/"]*@)?([^\s/"@?]+)(?:(\/)(?=[\s"]|$)|[/?][^\s"]+)?/gi, '$1$2$3'],
+  [
+    /((?:password|passwd|pass|secret|token|key)["']?\s?[=:]\s?)(?:\\?"[^"]*"|'[^']*'|[^\s,"]+)/gi,
+    `$1"${removed}"`,
+  ],
+  [/(identified (?:by|via|with)) .*/gi, `$1 ${removed}`],
+  [/[\w.+-]{1,64}@(?![\w-]+\.(?:muster|service)\b)[\w-]+(?:\.[\w-]+)*\.[a-z]{2,}\b/gi, removed],
+];
+
+/** Removes passwords, tokens, keys and mail addresses. Names and addresses of machines stay: they are needed to help. */
+export function redact(text: string): string {
+  return secrets.reduce((rest, [secret, replacement]) => rest.replaceAll(secret, replacement), text);
+}

@@ -1,0 +1,10 @@
+import * as z from 'zod';
+
+/** After five minutes, the roles of a silent node would move for good. */
+export const longestDrillSeconds = 120;
+
+/**
+ * The query of `POST /v1/nodes/<id or name>/drill`. The node is cut off from the first line of the answer that is not empty,
+ * until the answer ends or the client disconnects.
+ */
+export const DrillQuery = z.strictObject({ seconds: z.int().min(1).max(longestDrillSeconds) });

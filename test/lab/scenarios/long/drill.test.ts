@@ -1,0 +1,107 @@
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
+import { openBrowser } from '../../harness/browser.ts';
+import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
+import { clusterOf } from '../../harness/join.ts';
+import { startLedger } from '../../harness/ledger.ts';
+import { waitForCopies } from '../../harness/missing.ts';
+import { muster } from '../../harness/operator.ts';
+import { deploySample, sampleHost } from '../../harness/sample.ts';
+import { vip } from '../../harness/visitors.ts';
+import { blogHost, certifyBlog, deployBlog, setUp } from '../../harness/wordpress.ts';
+
+const settleMs = 300_000;
+
+let lab: Lab;
+let nodes: readonly LabMachine[];
+let b1: LabMachine;
+let b3: LabMachine;
+
+beforeAll(async () => {
+  lab = await openLab({ machines: 3 });
+  nodes = await clusterOf(lab, 3, { vip });
+  [b1, b3] = [lab.machine('b1'), lab.machine('b3')];
+  await deploySample(b1);
+  const authority = await certifyBlog(b1);
+  await deployBlog(b1);
+  await using browser = await openBrowser({ hosts: { [blogHost]: vip }, authorities: [authority] });
+  await setUp(await browser.page(), 'A drilled blog');
+});
+
+afterAll(async () => lab.close());
+
+async function untilWhole(): Promise<void> {
+  await waitForStatus(nodes, allHealthy(3), settleMs);
+  await waitForCopies(b1, settleMs);
+}
+
+const drill = (on: LabMachine, ...words: string[]): ReturnType<LabMachine['exec']> =>
+  on.exec(['muster', 'drill', '--yes', ...words], { reject: false, timeoutMs: settleMs });
+
+/** Whether a machine reaches the agent of another one. */
+async function reaches(from: LabMachine, { address }: LabMachine): Promise<boolean> {
+  const asked = ['curl', '--insecure', '--connect-timeout', '2', `https://${address}:7701/healthz`];
+  return (await from.exec(asked, { reject: false })).exitCode === 0;
+}
+
+// b1 has the shared address and the primary at first. All nodes together have every role.
+test.each([
+  ['b1', 'b3'],
+  ['b2', 'b3'],
+  ['b3', 'b1'],
+])('%s is drilled from %s: the sentence agrees with the ledger of a visitor', async (name, from) => {
+  await untilWhole();
+  const ledger = startLedger({ address: vip, host: sampleHost, entriesPerSecond: 5, uploadsPerSecond: 0 });
+  const { stdout, stderr, exitCode } = await drill(
+    lab.machine(from),
+    name,
+    '--seconds',
+    '20',
+    '--max-wait',
+    '120',
+  );
+  const { longestPauseMs } = await ledger.stop();
+  process.stderr.write(
+    `      ${stdout}      the ledger's longest time without a write: ${Math.round(longestPauseMs)} ms\n`,
+  );
+  expect(exitCode, stdout + stderr).toBe(0);
+  expect(stdout).toMatch(
+    new RegExp(`^${name} was off for \\d+ s: none of [1-9]\\d* writes lost, no session lost`),
+  );
+  expect(await ledger.lost()).toEqual([]);
+  expect((await muster(lab.machine(from), 'events', '-n', '1000')).stdout).toMatch(
+    new RegExp(`${name} is (unreachable|dead)`),
+  );
+  const blog = await b1.exec([
+    'curl',
+    '--insecure',
+    '--resolve',
+    `${blogHost}:443:${vip}`,
+    `https://${blogHost}/`,
+  ]);
+  expect(blog.stdout).toContain('A drilled blog');
+  expect((await muster(b1, 'app', 'ls')).stdout).not.toContain('drill');
+});
+
+test('the kernel ends a drill when the agents are frozen, and no second drill starts meanwhile', async () => {
+  await untilWhole();
+  const drilling = drill(b1, 'b3', '--seconds', '30', '--max-wait', '120');
+  await eventually('b3 is cut off', async () => !(await reaches(b1, b3)), { deadlineMs: settleMs });
+  await b3.exec(['systemctl', 'kill', '--kill-whom=main', '--signal=STOP', 'muster']);
+  expect(await drill(b1, 'b2')).toMatchObject({
+    exitCode: 1,
+    stderr: expect.stringMatching(/not drilled|not started/),
+  });
+  await eventually('b3 is back', () => reaches(b3, b1), { deadlineMs: settleMs });
+  await b3.exec(['systemctl', 'kill', '--kill-whom=main', '--signal=CONT', 'muster']);
+  await drilling;
+});
+
+test('a drill ends early when visitors wait longer than the limit', async () => {
+  await untilWhole();
+  await muster(b1, 'db', 'switchover', 'b3').catch(() => undefined);
+  await untilWhole();
+  const { stdout, exitCode } = await drill(b1, 'b3', '--seconds', '120', '--max-wait', '1');
+  expect(exitCode).toBe(1);
+  expect(stdout).toMatch(/b3 was off for \d\d? s: .*above the limit of 1 s/);
+});
