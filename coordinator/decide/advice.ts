@@ -8,7 +8,7 @@ export interface Measured {
 }
 
 /** One thing that can run out. `used`: the share of it in use at the peak; above 1, work waits. */
-export interface Limit {
+interface Limit {
   readonly what: string;
   readonly used: number;
   /** The requests per second of the whole cluster at which it is used up. */

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 
 /** After five minutes, the roles of a silent node would move for good. */
-export const longestDrillSeconds = 120;
+const longestDrillSeconds = 120;
 
 /**
  * The query of `POST /v1/nodes/<id or name>/drill`. The node is cut off from the first line of the answer that is not empty,

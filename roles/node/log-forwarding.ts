@@ -3,7 +3,7 @@ import type { Details } from '../model/facts.ts';
 import { listen } from '../model/listen.ts';
 import { collectedLogs, logNodesOf, logsMark } from '../model/logs.ts';
 import { nodeHostname } from '../model/node.ts';
-import type { Observed } from '../model/observed.ts';
+import type { Answer, Observed } from '../model/observed.ts';
 import { paths } from '../model/paths.ts';
 import type { ServiceSpec } from '../model/service.ts';
 import type { FileSpec, Step } from '../model/step.ts';
@@ -42,6 +42,7 @@ export const forwardingWants = {
   packages: [...packages, ...otherDaemons],
   files: [configPath, unitPath, paths.certificate, paths.authority],
   services: [logForwarder, packaged],
+  questions: { queued: { kind: 'directory', path: queueFolder } },
 } as const;
 
 function forwards(view: View, observed: Observed): boolean {
@@ -109,7 +110,7 @@ function tls(peer: string): string[] {
 }
 
 /** The configuration of rsyslog. RELP repeats each line until the receiver has confirmed it. */
-function forwardingText(view: View, { files }: Pick<Observed, 'files'>): string {
+function forwardingText(view: View, { files, answers }: Observed): string {
   const logNodes = logNodesOf(view);
   const others = logNodes.filter(({ record }) => record.id !== view.self);
   const keeps = others.length < logNodes.length;
@@ -145,7 +146,7 @@ function forwardingText(view: View, { files }: Pick<Observed, 'files'>): string 
     'set $.line = exec_template("made");',
     'unset $!;',
     keeps && 'call keep',
-    others.flatMap(sending),
+    others.flatMap((node) => sending(node, answers['queued'])),
   );
 }
 
@@ -171,17 +172,23 @@ function keeping({ nodes }: View): string[] {
   ];
 }
 
+/** The queue for one log node has at most this many files of this size. */
+const [queueFiles, queueFileMiB] = [64, 16];
+
 /**
- * Lines wait on the disk while a log node is away. A full queue slows down the reading of all logs. That must not go on for
- * days, so lines for a dead node are dropped then.
+ * Lines wait on the disk while a log node is away. If the queue takes no line, rsyslog waits, and reads no log meanwhile. That
+ * is right during a flood. But with a full queue the other log node would get nothing either, so lines are dropped then.
  */
-function sending({ record, verdict }: NodeView): string[] {
+function sending({ record }: NodeView, queued: Answer | undefined): string[] {
+  const files =
+    queued?.ok === true ? queued.text.split('\n').filter((name) => name.startsWith(record.id)) : [];
   return [
     `action(type="omrelp" target="${record.address}" port="${String(listen.logs)}" template="sent" timeout="10" windowSize="1024"`,
     ...tls(nodeHostname(record.id)),
     '  action.resumeRetryCount="-1" action.resumeInterval="2" action.resumeIntervalMax="10" action.reportSuspensionContinuation="off"',
-    `  queue.type="LinkedList" queue.size="10000" queue.filename="${record.id}" queue.maxDiskSpace="1g" queue.saveOnShutdown="on"`,
-    `  queue.timeoutEnqueue="${verdict === 'dead' ? '0' : '2000'}"`,
+    `  queue.type="LinkedList" queue.size="10000" queue.filename="${record.id}" queue.saveOnShutdown="on"`,
+    `  queue.maxFileSize="${String(queueFileMiB)}m" queue.maxDiskSpace="${String(queueFiles * queueFileMiB)}m"`,
+    `  queue.timeoutEnqueue="${files.length >= queueFiles ? '0' : '2000'}"`,
     ')',
   ];
 }

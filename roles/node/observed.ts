@@ -64,6 +64,10 @@ export function wants(view: View): Wants {
       ...(systemd ? [firewall, ...forwardingWants.services] : []),
       ...strayServices(view),
     ],
-    questions: { ...questions, own: ownAddress(view), ...(systemd ? { firewall: firewallTable } : {}) },
+    questions: {
+      ...questions,
+      own: ownAddress(view),
+      ...(systemd ? { firewall: firewallTable, ...forwardingWants.questions } : {}),
+    },
   };
 }

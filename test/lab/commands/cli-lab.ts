@@ -1,3 +1,4 @@
+import { randomInt } from 'node:crypto';
 import type { Command } from 'commander';
 
 import { withLock } from '../core/lock.ts';
@@ -71,7 +72,10 @@ export const addLabCommands = (program: Command): void => {
   program
     .command('demo')
     .description('show what happens to a site when machines lose power; removes the lab at the end')
-    .action(() => demo((line) => void process.stdout.write(`${line}\n`)));
+    .option('--seed <number>', 'repeats the power losses of an earlier run', Number, randomInt(1_000_000))
+    .action(({ seed }: { readonly seed: number }) =>
+      demo(seed, (line) => void process.stdout.write(`${line}\n`)),
+    );
   program
     .command('ls')
     .description('list the machines and their state')

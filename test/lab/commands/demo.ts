@@ -1,138 +1,165 @@
+import { rmSync } from 'node:fs';
+import { mkdtemp } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 
+import { innerTarget } from '../../../roles/model/backup.ts';
 import { withLock } from '../core/lock.ts';
 import { allHealthy, waitForStatus } from '../harness/agreement.ts';
 import { install } from '../harness/cluster.ts';
-import { waitForRosters } from '../harness/haproxy.ts';
-import { joinAll } from '../harness/join.ts';
+import { eventually } from '../harness/eventually.ts';
+import { clusterOf, joinAll } from '../harness/join.ts';
 import { type Lab, openLab } from '../harness/lab.ts';
-import { startLoad } from '../harness/load.ts';
-import type { Outcome } from '../harness/load-report.ts';
+import { type Ledger, startLedger } from '../harness/ledger.ts';
 import type { LabMachine } from '../harness/machine.ts';
-import { balancersAndOthers, waitForHolder } from '../harness/operator.ts';
+import { waitForCopies } from '../harness/missing.ts';
+import { muster, waitForHolder } from '../harness/operator.ts';
+import { primaryOn } from '../harness/primary.ts';
 import { openProbe } from '../harness/probe.ts';
+import { deploySample, sampleHost } from '../harness/sample.ts';
+import { Session } from '../harness/sessions.ts';
 import { vip } from '../harness/visitors.ts';
+import { waitForVoters } from '../harness/voters.ts';
 import { needPayload } from './cluster.ts';
-import { type Loss, sentences } from './demo-sentences.ts';
+import { ledgerLines, type Pauses, type Plug, pausesText, plugsOf, seconds } from './demo-story.ts';
 import { clear } from './down.ts';
 
-const REQUESTS_PER_SECOND = 100;
-/** The time limit for a machine to boot and to start its services. */
-const DEADLINE_MS = 120_000;
-/** Long enough to see normal operation. A request that waits then fails in the part of the demo that caused it. */
-const OBSERVE_MS = 6_000;
+const shop = { address: vip, host: sampleHost, entriesPerSecond: 10, uploadsPerSecond: 1 };
+/** The time limit for machines to boot, to start their services, and to copy what they have missed. */
+const deadlineMs = 300_000;
+const betweenVisitsMs = 100;
 
 /** The exit code that shells use for SIGINT: 128 + 2. */
-const INTERRUPTED_CODE = 130;
+const interruptedCode = 130;
 
 type Print = (sentence: string) => void;
 
-/** Runs `work` and returns how long it took, in milliseconds. */
-const timed = async (work: () => Promise<unknown>): Promise<number> => {
-  const begun = performance.now();
-  await work();
-  return performance.now() - begun;
-};
-
-const url = `http://${vip}/`;
-
 /** One run of the demo. */
 class Demo {
-  readonly #lab: Lab;
   readonly #print: Print;
-  readonly #failures: Outcome[] = [];
+  readonly #ledgers: Ledger[] = [];
+  readonly #pauses: Pauses[] = [];
+  readonly #session = new Session();
 
-  constructor(lab: Lab, print: Print) {
-    this.#lab = lab;
+  constructor(print: Print) {
     this.#print = print;
   }
 
-  async play(): Promise<void> {
-    await this.#makeCluster();
-    this.#print(sentences.visitors(REQUESTS_PER_SECOND, vip));
-    const load = startLoad({
-      url,
-      requestsPerSecond: REQUESTS_PER_SECOND,
-      postShare: 0.2,
-      onFailure: (failure) => this.#failures.push(failure),
-    });
-    await pause(OBSERVE_MS);
-    await this.#loseWebServer();
-    await this.#loseHolder();
-    this.#print(sentences.end(await load.stop()));
+  /** Returns whether nothing was lost. `backup`: an empty folder of the host. */
+  async play(seed: number, backup: string): Promise<boolean> {
+    const password = await this.#serve(seed, backup);
+    this.#print('All three machines are wiped. Only the backup is left.');
+    await using lab = await openLab({ machines: 3 });
+    await this.#restore(lab, backup, password);
+    const lost = (await Promise.all(this.#ledgers.map((ledger) => ledger.lost()))).flat().length;
+    const acknowledged = this.#ledgers.flatMap((one) =>
+      one.acknowledged('entry').concat(one.acknowledged('upload')),
+    ).length;
+    const lostSessions = this.#session.lost;
+    for (const line of ledgerLines({ acknowledged, lost, lostSessions, pauses: this.#pauses }))
+      this.#print(line);
+    return acknowledged > 0 && lost + lostSessions === 0;
   }
 
-  async #makeCluster(): Promise<void> {
-    const [first, ...others] = this.#lab.machines;
-    if (first === undefined) return;
-    this.#print(sentences.booted(vip));
-    this.#print(sentences.installed(await timed(() => install(first, ['--vip', vip]))));
-    const tookMs = await timed(async () => {
-      await joinAll(first, others);
-      await this.#waitUntilHealthy();
-    });
-    const { balancers } = await balancersAndOthers(this.#lab.machines, DEADLINE_MS);
-    const names = balancers.map(({ name }) => name);
-    this.#print(sentences.joined(tookMs, names, (await this.#waitForHolder()).name));
+  /** Runs the shop through all power losses. Returns the password of its backup. */
+  async #serve(seed: number, backup: string): Promise<string> {
+    this.#print(`Seed ${seed}. Starting three Debian machines: b1, b2 and b3.`);
+    await using lab = await openLab({ machines: 3 });
+    const b1 = lab.machine('b1');
+    this.#print(`On b1: ./install.sh --vip ${vip}. On b2 and b3: the line that it prints.`);
+    await clusterOf(lab, 3, { vip });
+    this.#print('The cluster is ready. On b1: muster app deploy shop');
+    await deploySample(b1);
+    await untilWhole(lab);
+    this.#print(
+      `The shop is open. Visitors place ${shop.entriesPerSecond} orders a second, and upload files.`,
+    );
+    for (const plug of plugsOf(seed)) await this.#pull(lab, plug);
+    this.#print('The shop closes. muster backup now; the backup is copied away from the cluster.');
+    await muster(b1, 'backup', 'now');
+    await b1.get(innerTarget, backup);
+    return (JSON.parse((await muster(b1, 'backup', 'key', '--json')).stdout) as { password: string })
+      .password;
   }
 
-  async #loseWebServer(): Promise<void> {
-    const { balancers, others } = await balancersAndOthers(this.#lab.machines, DEADLINE_MS);
-    const [web] = others;
-    if (web === undefined) throw new Error('every machine is a balancer');
-    const left = this.#lab.machines.filter((machine) => machine !== web);
-    let outMs = 0;
-    this.#print(sentences.webKilled(web.name));
-    const loss = await this.#measureLoss(async () => {
-      outMs = await timed(async () => {
-        await web.kill();
-        await waitForRosters(balancers, left, DEADLINE_MS);
-      });
-    });
-    this.#print(sentences.webOut(outMs, loss));
-    this.#print(sentences.webStarted(web.name));
-    this.#print(sentences.webBack(web.name, await timed(() => this.#restart(web))));
-    await pause(OBSERVE_MS);
-  }
-
-  async #loseHolder(): Promise<void> {
-    const former = await this.#waitForHolder();
-    const others = this.#lab.machines.filter((machine) => machine !== former);
-    this.#print(sentences.holderKilled(former.name));
-    const loss = await this.#measureLoss(async () => {
-      await former.kill();
-      await this.#waitForHolder(others);
-    });
-    const holder = await this.#waitForHolder();
-    this.#print(sentences.holderMoved(holder.name, loss));
-    this.#print(sentences.holderStarted(former.name));
-    const backMs = await timed(() => this.#restart(former));
-    this.#print(sentences.holderBack(former.name, (await this.#waitForHolder()).name, backMs));
-  }
-
-  /** Measures what visitors lose during a failure and shortly after it. */
-  async #measureLoss(cause: () => Promise<void>): Promise<Loss> {
-    const before = this.#failures.length;
-    const probe = openProbe(url);
-    await cause();
-    await pause(OBSERVE_MS);
-    const outageMs = await probe.stop();
-    const failures = this.#failures.slice(before);
-    return { failed: failures.length, posts: failures.filter(({ post }) => post).length, outageMs };
-  }
-
-  async #restart(machine: LabMachine): Promise<void> {
+  /** The pauses include the return of the machine. */
+  async #pull(lab: Lab, plug: Plug): Promise<void> {
+    const machine = await victimOf(lab, plug);
+    const [ledger, probe, visits] = [startLedger(shop), openProbe(`http://${vip}/`), this.#keepVisiting()];
+    this.#ledgers.push(ledger);
+    await pause(plug.waitMs);
+    this.#print(`${machine.name} loses power (${plug.victim}).`);
+    await machine.kill();
+    const others = lab.machines.filter((one) => one !== machine);
+    const isReplaced = async (): Promise<boolean> => (await primaryOn(others[0] ?? machine)) !== machine.name;
+    await eventually('another machine has the primary', isReplaced, { deadlineMs });
+    const holder = await waitForHolder(others, deadlineMs);
+    await pause(plug.waitMs);
+    this.#print(
+      `  ${holder.name} has the address, ${await primaryOn(holder)} the primary. ${machine.name} gets power again.`,
+    );
     await machine.start();
-    await this.#waitUntilHealthy();
+    await untilWhole(lab);
+    const [{ longestPauseMs: orders }, pages, sessions] = await Promise.all([
+      ledger.stop(),
+      probe.stop(),
+      visits.stop(),
+    ]);
+    this.#pauses.push({ pages, orders, sessions });
+    this.#print(
+      `  ${machine.name} is back, without a command. Longest pause: ${pausesText({ pages, orders, sessions })}.`,
+    );
   }
 
-  async #waitUntilHealthy(): Promise<void> {
-    await waitForStatus(this.#lab.machines, allHealthy(this.#lab.machines.length), DEADLINE_MS);
+  /** `stop` returns the longest time of a visit, with all its tries. */
+  #keepVisiting(): { stop(): Promise<number> } {
+    const ended = new AbortController();
+    const visiting = (async (): Promise<number> => {
+      let longestMs = 0;
+      while (!ended.signal.aborted) {
+        const begunMs = performance.now();
+        await this.#session.visit();
+        longestMs = Math.max(longestMs, performance.now() - begunMs);
+        await pause(betweenVisitsMs);
+      }
+      return longestMs;
+    })();
+    // `stop` returns this error. Until then it must not count as unhandled.
+    visiting.catch(() => undefined);
+    return {
+      stop: () => {
+        ended.abort();
+        return visiting;
+      },
+    };
   }
 
-  #waitForHolder(among = this.#lab.machines): Promise<LabMachine> {
-    return waitForHolder(among, DEADLINE_MS);
+  async #restore(lab: Lab, backup: string, password: string): Promise<void> {
+    const [b1, begunMs] = [lab.machine('b1'), performance.now()];
+    this.#print('On the new b1: ./install.sh, then muster restore. On b2 and b3: one line.');
+    await b1.put(backup, '/srv/backup');
+    await install(b1);
+    await b1.exec(['env', `RESTIC_PASSWORD=${password}`, 'muster', 'restore', '/srv/backup', '--yes'], {
+      timeoutMs: deadlineMs,
+    });
+    await joinAll(b1, lab.machines.slice(1));
+    await untilWhole(lab);
+    this.#print(`The shop is back on three machines after ${seconds(performance.now() - begunMs)}.`);
   }
+}
+
+async function victimOf(lab: Lab, { victim, any }: Plug): Promise<LabMachine> {
+  if (victim === 'the holder of the address') return waitForHolder(lab.machines, deadlineMs);
+  if (victim === 'the database primary') return lab.machine((await primaryOn(lab.machine('b1'))) ?? '');
+  return lab.machine(victim === 'the first machine' ? 'b1' : `b${any + 1}`);
+}
+
+/** Waits until any one machine may fail. */
+async function untilWhole(lab: Lab): Promise<void> {
+  await waitForStatus(lab.machines, allHealthy(lab.machines.length), deadlineMs);
+  await waitForVoters(lab.machines, deadlineMs);
+  await waitForCopies(lab.machine('b1'), deadlineMs);
 }
 
 const interruption = (): Promise<'interrupted'> =>
@@ -140,27 +167,22 @@ const interruption = (): Promise<'interrupted'> =>
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => resolve('interrupted'));
   });
 
-const runDemo = async (print: Print): Promise<void> => {
-  print(sentences.booting());
-  await using lab = await openLab({ machines: 3, bare: true });
-  await new Demo(lab, print).play();
-};
-
-/** Shows on three machines what muster does, and removes the machines. Ctrl-C removes them at once. */
-export const demo = async (write: (line: string) => void): Promise<void> => {
+/** Shows on three machines what muster does, and removes the machines. Ctrl-C removes them at once. Fails if something is lost. */
+export async function demo(seed: number, write: (line: string) => void): Promise<void> {
   needPayload();
   const begun = performance.now();
   let interrupted = false;
   const print: Print = (sentence) => {
     // After an interruption, running steps continue for a moment. They print nothing.
-    if (interrupted) return;
-    const time = ((performance.now() - begun) / 1000).toFixed(1);
-    write(`${`${time} s`.padStart(8)}  ${sentence}`);
+    if (!interrupted) write(`${seconds(performance.now() - begun).padStart(8)}  ${sentence}`);
   };
-  const ended = await Promise.race([runDemo(print).then(() => 'finished' as const), interruption()]);
-  if (ended === 'finished') return;
-  print(sentences.interrupted());
+  const backup = await mkdtemp(join(tmpdir(), 'muster-demo-'));
+  process.once('exit', () => rmSync(backup, { recursive: true }));
+  const ended = await Promise.race([new Demo(print).play(seed, backup), interruption()]);
+  if (ended === false) process.exitCode = 1;
+  if (ended !== 'interrupted') return;
+  print('Interrupted. Removing the lab.');
   interrupted = true;
   await withLock(clear);
-  process.exit(INTERRUPTED_CODE);
-};
+  process.exit(interruptedCode);
+}
