@@ -38,7 +38,7 @@ const giveUpAfterMs = 10_000;
 /** How long replicas that did not acknowledge writes may take to answer when the primary is lost. */
 const othersMs = 1_000;
 
-/** How often the new primary is asked for its position before a state is stored. That takes as long as five questions. */
+/** How often the new primary is asked for its position before a state is stored. An estimate: to store it costs a few questions. */
 const mostLooks = 5;
 
 /** The pause between two checks of a server that is not in the required state yet. */

@@ -1,10 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { decode } from '../../coordinator/store/codec.ts';
 import { keyOf } from '../../coordinator/store/keys.ts';
-import { hasMark } from '../../roles/model/facts.ts';
 import type { Clock, Decisions, Snapshot } from '../../roles/model/ports.ts';
 import { noticeSeconds, sessionSecret, sessionsMark } from '../../roles/model/session-key.ts';
-import type { View } from '../../roles/model/view.ts';
+import { allHaveMark, type View } from '../../roles/model/view.ts';
 import { holdersOf } from '../identity/secrets/holders.ts';
 import { secretChange } from '../identity/secrets/put.ts';
 
@@ -22,10 +21,8 @@ export async function createSessionKey(
   { clock, decisions, snapshot }: SessionKeyParts,
   view: View | undefined,
 ): Promise<void> {
-  const isKnown = view?.nodes.every(
-    ({ verdict, facts }) => verdict === 'left' || hasMark(facts, sessionsMark),
-  );
-  if (isKnown !== true || keyOf('secrets', sessionSecret) in snapshot.entries) return;
+  const isKnown = view !== undefined && allHaveMark(view, sessionsMark);
+  if (!isKnown || keyOf('secrets', sessionSecret) in snapshot.entries) return;
   // No node could open it.
   if (holdersOf(sessionSecret, decode(snapshot)).length === 0) return;
   const from = Math.ceil(clock.now().getTime() / 1000) + noticeSeconds;

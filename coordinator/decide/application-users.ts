@@ -1,7 +1,6 @@
 import { applicationUsersMark, userIdOf, userIds, userOf } from '../../roles/model/application-user.ts';
-import { hasMark } from '../../roles/model/facts.ts';
 import type { Snapshot } from '../../roles/model/ports.ts';
-import type { View } from '../../roles/model/view.ts';
+import { allHaveMark, type View } from '../../roles/model/view.ts';
 import { decode, encode } from '../store/codec.ts';
 import { ifUnchanged } from '../store/compare-and-swap.ts';
 import type { Change } from './change.ts';
@@ -14,9 +13,7 @@ export function assignUsers(view: View, snapshot: Snapshot, names?: readonly str
   const { applications, applicationUsers: before = {} } = decode(snapshot);
   const wanted = names ?? applications.map(({ name }) => name);
   const missing = wanted.filter((name) => userIdOf(before, name) === undefined);
-  const isKnown = view.nodes.every(
-    ({ verdict, facts }) => verdict === 'left' || hasMark(facts, applicationUsersMark),
-  );
+  const isKnown = allHaveMark(view, applicationUsersMark);
   const first = Math.max(userIds.first - 1, ...Object.values(before)) + 1;
   const added = missing
     .slice(0, userIds.last + 1 - first)

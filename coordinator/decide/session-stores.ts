@@ -1,8 +1,7 @@
-import { hasMark } from '../../roles/model/facts.ts';
 import type { Snapshot } from '../../roles/model/ports.ts';
 import { noticeSeconds } from '../../roles/model/session-key.ts';
 import { sessionStoresMark } from '../../roles/model/session-stores.ts';
-import type { View } from '../../roles/model/view.ts';
+import { allHaveMark, type View } from '../../roles/model/view.ts';
 import { decode, encode } from '../store/codec.ts';
 import { ifUnchanged } from '../store/compare-and-swap.ts';
 import type { Change } from './change.ts';
@@ -21,9 +20,7 @@ export function separateSessions(view: View, snapshot: Snapshot, now: Date): rea
     { id, transaction: ifUnchanged(snapshot, { put: encode({ sessionStores }) }), sentences: [sentence] },
   ];
   if (before === undefined) {
-    const isKnown = view.nodes.every(
-      ({ verdict, facts }) => verdict === 'left' || hasMark(facts, sessionStoresMark),
-    );
+    const isKnown = allHaveMark(view, sessionStoresMark);
     const moving = applications.filter(({ releases }) => releases.length > 0).map(({ name }) => name);
     const sentence = 'each application has its own memcached for sessions';
     return isKnown ? change('sessions.separated', { from: seconds + noticeSeconds, moving }, sentence) : [];

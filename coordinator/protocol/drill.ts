@@ -1,6 +1,6 @@
 import * as z from 'zod';
 
-/** After five minutes, the roles of a silent node would move for good. */
+/** Long enough for the node to count as dead, and far below the time after which its data are copied to others. */
 const longestDrillSeconds = 120;
 
 /**

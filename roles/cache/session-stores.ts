@@ -1,4 +1,4 @@
-import { withoutMemory } from '../model/drop-in.ts';
+import { startLimit, withoutMemory } from '../model/drop-in.ts';
 import { ensureOff, ensureService } from '../model/ensure.ts';
 import type { Details } from '../model/facts.ts';
 import type { Observed } from '../model/observed.ts';
@@ -51,8 +51,7 @@ function unitText({ label, foreground }: ServiceSpec, mib: number): string {
     ownedBy('cache'),
     '[Unit]',
     `Description=muster: ${label}`,
-    'StartLimitIntervalSec=30',
-    'StartLimitBurst=10',
+    startLimit,
     '',
     '[Service]',
     'DynamicUser=true',

@@ -13,6 +13,12 @@ export const withoutMemory = {
   service: ['OOMScoreAdjust=-300', 'OOMPolicy=continue'],
 } as const;
 
+/**
+ * Lines for the section `[Unit]` of a service that systemd restarts. After these starts, systemd gives up. The agent then
+ * continues with increasing pauses, so that a service that cannot run does not use up the machine's resources.
+ */
+export const startLimit = ['StartLimitIntervalSec=30', 'StartLimitBurst=10'] as const;
+
 /** Additional lines of a drop-in, by section. */
 interface MoreLines {
   /** Default: `service`. */
@@ -23,8 +29,6 @@ interface MoreLines {
 
 /**
  * The drop-in that makes systemd restart a crashed service at once, even while the agent is not running.
- * After `StartLimitBurst` starts within the interval, systemd gives up. The agent then continues with
- * increasing pauses, so that a service that cannot run does not use up the machine's resources.
  */
 export function restartDropIn(role: string, service: ServiceSpec, more: MoreLines = {}): FileSpec {
   return {
@@ -34,8 +38,7 @@ export function restartDropIn(role: string, service: ServiceSpec, more: MoreLine
     content: lines(
       ownedBy(role),
       '[Unit]',
-      'StartLimitIntervalSec=30',
-      'StartLimitBurst=10',
+      startLimit,
       more.unit ?? [],
       '',
       '[Service]',

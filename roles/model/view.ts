@@ -1,6 +1,6 @@
 import type { Assignment } from './assignment.ts';
 import type { Decided } from './decisions.ts';
-import type { Facts } from './facts.ts';
+import { type Facts, hasMark, type Mark } from './facts.ts';
 import type { NodeId, NodeRecord, RoleName } from './node.ts';
 import type { OwnStoreFault } from './voters.ts';
 
@@ -97,4 +97,9 @@ export function carriesOrEnds({ roles, facts }: NodeView, role: RoleName): boole
 /** The nodes that carry a role, sorted by ordinal. */
 export function carriersOf(view: View, role: RoleName): readonly NodeView[] {
   return view.nodes.filter((node) => role === 'node' || node.roles.includes(role));
+}
+
+/** Whether every node of the cluster reports this mark. A node whose facts are not known counts as one without it. */
+export function allHaveMark({ nodes }: Pick<View, 'nodes'>, mark: Mark): boolean {
+  return nodes.every(({ verdict, facts }) => verdict === 'left' || hasMark(facts, mark));
 }

@@ -1,4 +1,5 @@
 import { primaryName, readsAddress, replicasName, writesAddress } from '../model/database.ts';
+import { startLimit } from '../model/drop-in.ts';
 import { hostsMark, restoreHosts } from '../model/hosts-copy.ts';
 import { nodeHostname } from '../model/node.ts';
 import type { ServiceSpec } from '../model/service.ts';
@@ -88,8 +89,7 @@ export function unitText(service: ServiceSpec): string {
     'Documentation=man:etcd(1)',
     'Wants=network-online.target',
     'After=network-online.target',
-    'StartLimitIntervalSec=30',
-    'StartLimitBurst=10',
+    startLimit,
     '',
     '[Service]',
     'Type=notify',

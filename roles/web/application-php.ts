@@ -2,7 +2,7 @@ import { type Application, type ApplicationName, releasesInUse } from '../model/
 import { applicationPaths } from '../model/application-paths.ts';
 import { type Account, type AccountStage, stageIn, webServer } from '../model/application-user.ts';
 import { type DebianRelease, ownDebian } from '../model/debian-releases.ts';
-import { withoutMemory } from '../model/drop-in.ts';
+import { startLimit, withoutMemory } from '../model/drop-in.ts';
 import { ensureOff, ensureService, serviceFingerprint } from '../model/ensure.ts';
 import { fingerprint } from '../model/fingerprint.ts';
 import type { Observed } from '../model/observed.ts';
@@ -159,8 +159,7 @@ function unitText({ label, foreground }: ServiceSpec, { application: { name }, a
     '# At boot, Apache finds the sockets.',
     'After=network.target',
     'Before=apache2.service',
-    'StartLimitIntervalSec=30',
-    'StartLimitBurst=10',
+    startLimit,
     '',
     '[Service]',
     'Type=notify',

@@ -1,3 +1,4 @@
+import { startLimit } from '../model/drop-in.ts';
 import { lines, ownedBy } from '../model/text.ts';
 
 export interface HaproxyPaths {
@@ -37,8 +38,7 @@ export function haproxyUnit({ does, more = [], ...paths }: HaproxyUnit): string 
     'Documentation=man:haproxy(1)',
     'Wants=network-online.target',
     'After=network-online.target',
-    'StartLimitIntervalSec=30',
-    'StartLimitBurst=10',
+    startLimit,
     '',
     '[Service]',
     'Type=notify',

@@ -1,6 +1,7 @@
 import type { ApplicationName } from '../model/application.ts';
 import type { Account } from '../model/application-user.ts';
 import { type DebianRelease, ownDebian } from '../model/debian-releases.ts';
+import { startLimit } from '../model/drop-in.ts';
 import { ensureOff, ensureService } from '../model/ensure.ts';
 import { nothingObserved, type Observed } from '../model/observed.ts';
 import { type RedisInstance, redisInstances, redisPrefix, redisUnit } from '../model/redis.ts';
@@ -126,8 +127,7 @@ function unitText(view: View, name: ApplicationName, account: Account): string {
     ownedBy('web'),
     '[Unit]',
     `Description=muster: ${label}`,
-    'StartLimitIntervalSec=30',
-    'StartLimitBurst=10',
+    startLimit,
     '',
     '[Service]',
     'Type=notify',
