@@ -108,7 +108,9 @@ async function* newLines(
   while (!signal.aborted) {
     for (const [name, size] of await sizesIn(folder)) {
       let start = read.get(name) ?? 0;
-      if (size <= start) continue;
+      // The file was emptied.
+      if (size < start) start = 0;
+      if (size === start) continue;
       for await (const some of wholeLines(createReadStream(join(folder, name), { start, end: size - 1 }))) {
         start += some.reduce((sum, line) => sum + Buffer.byteLength(line) + 1, 0);
         yield some;

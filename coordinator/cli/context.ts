@@ -87,6 +87,8 @@ export interface Operator {
   manual(): Promise<readonly Page[]>;
   /** The completion script for a shell. */
   completion(shell: Shell): Promise<string>;
+  /** Runs work that must undo its changes after an interrupt. The program then ends after the work. */
+  undoing<Value>(work: () => Promise<Value>): Promise<Value>;
   /** Resolves after the time, or at once on an interrupt. */
   pause(ms: number): Promise<void>;
 }

@@ -38,6 +38,7 @@ export function createOperator(place: Place, interrupt: Interrupt): Operator {
       (await import('./db/import/import-dump.ts')).importDump(place, path, onProgress, interrupt.signal),
     copyDatabase: async (from, to, onProgress) =>
       (await import('./db/import/copy-database.ts')).copyDatabase(from, to, onProgress, interrupt.signal),
+    undoing: (work) => interrupt.deferredDuring(work),
     run: async (place, words) => (await import('./app/run-here.ts')).runHere(place, words, interrupt),
     manual: async () => pagesIn(await place.docs()),
     completion: async (shell) => readFile(join(await place.completion(), completionFiles[shell]), 'utf8'),

@@ -25,7 +25,8 @@ export function whyNoDrill({ verdict, risks, nodes }: StatusReport, id: NodeId):
   const refused = (why: string, next: string): MusterError =>
     new MusterError('not-allowed', { what: `${node?.name ?? id} is not drilled`, why, next });
   if (verdict.level !== 'ok') return refused(verdict.sentence, 'muster status');
-  const risk = risks.find(({ code }) => blocking.has(code));
+  const isBalancer = node?.roles.some(({ role }) => role === 'balancer') === true;
+  const risk = risks.find(({ code }) => blocking.has(code) || (isBalancer && code === 'no-vip'));
   if (risk !== undefined) return refused(risk.sentence, risk.next);
   const others = nodes.filter((one) => one !== node && one.verdict === 'alive');
   const only = node?.roles.find(

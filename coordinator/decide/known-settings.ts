@@ -16,6 +16,7 @@ const laterSettings = [
   { path: ['balancer', 'trusted'], mark: trustedMark },
   { path: ['db', 'durability'], mark: durabilityMark },
   { path: ['db', 'timeZone'], mark: timeZoneMark },
+  { path: ['storage', 'next'], mark: storageMoveMark },
   { path: ['storage', 'external', 'moving'], mark: storageMoveMark },
 ] as const;
 

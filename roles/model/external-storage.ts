@@ -18,6 +18,15 @@ export const ExternalMount = z.strictObject({
 });
 export type ExternalMount = z.infer<typeof ExternalMount>;
 
+/** The setting `storage.next`: the file system to which a run of `muster storage move` copies the files. */
+export const NextMount = ExternalMount.omit({ moving: true }).extend({ run: z.uuid() });
+export type NextMount = z.infer<typeof NextMount>;
+
+/** Undefined if no run copies the files. */
+export function nextOf({ settings }: Pick<View, 'settings'>): NextMount | undefined {
+  return z.object({ next: NextMount }).safeParse(settings['storage']).data?.next;
+}
+
 /** The setting `storage.external`. Undefined if it is not set. */
 export function externalOf({ settings }: Pick<View, 'settings'>): ExternalMount | undefined {
   return z.object({ external: ExternalMount }).safeParse(settings['storage']).data?.external;
@@ -31,5 +40,9 @@ export function externalId({ type, source }: ExternalMount): string {
 /** Reported in `facts.details.node` by a node that can take part in `muster storage move`. */
 export const storageMoveMark = { name: 'storage-move', value: 'known' } as const;
 
-/** The risks that `muster status` reports during a move: it is not complete, and a web node uses the former place. */
-export const moveRisks = { open: 'files-moving', late: 'files-not-moved' } as const;
+/** The risks that `muster status` reports during a move: one for each of its two parts, and one for a web node that is late. */
+export const moveRisks = {
+  copying: 'files-copying',
+  switching: 'files-moving',
+  late: 'files-not-mounted',
+} as const;

@@ -39,8 +39,8 @@ export function privatePortRules({ applications = [], applicationUsers }: View):
     ...[others, ...users.map(callsOf)].flatMap(setOf),
     '  chain local_calls {',
     ...users.map((user) => `    meta skuid ${String(user)} ${note(callsOf(user))}`),
-    `    meta skuid ${all} return`,
-    `    ${note(others)}`,
+    // A socket of the kernel has no user and matches neither: an application can make the kernel connect, for example with SMC.
+    `    meta skuid != ${all} ${note(others)}`,
     '  }',
     '  chain local_answers {',
     `    meta skuid != ${all} return`,

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { ApplicationName } from '../model/application.ts';
-import { ExternalMount } from '../model/external-storage.ts';
+import { ExternalMount, NextMount } from '../model/external-storage.ts';
 import { spreadSetting } from '../model/spread.ts';
 import { copies } from '../model/storage.ts';
 import type { View } from '../model/view.ts';
@@ -18,6 +18,9 @@ export const StorageSettings = z.strictObject({
     .union([z.null(), ExternalMount])
     .default(null)
     .describe('For external: the type, source and options with which every web node mounts the files.'),
+  next: NextMount.exactOptional().describe(
+    'Set by muster storage move while it copies the files. Every web node tries to mount it once.',
+  ),
   /** Absent until the operator sets it, because former versions of muster refuse this key. */
   limitGiB: z
     .record(ApplicationName, z.int().min(1).max(1_048_576))

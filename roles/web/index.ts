@@ -20,6 +20,7 @@ import { sessionPaths } from './sessions.ts';
 import { WebSettings } from './settings.ts';
 import { sharedDetail, sharedFilesOf, sharedQuestion, usesVolume, volumePackages } from './shared.ts';
 import { sharedClient } from './shared-client.ts';
+import { triedDetail } from './shared-external.ts';
 import { clientDetail, clientQuestion } from './shared-memory.ts';
 import { siteFilePaths } from './site-files.ts';
 import { applicationsOf, wordsOf } from './sites.ts';
@@ -86,6 +87,7 @@ export const web: Role<WebSettings> = {
         workers: String(workersOf(view, settings)),
         ...endpointDetails(observed),
         ...sharedDetail(view, observed),
+        ...triedDetail(observed),
         ...clientDetail(view, observed),
       },
       ...applicationsOf(view).map((one) => {

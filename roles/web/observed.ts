@@ -17,7 +17,7 @@ import { apache, fpmOf, packagesOf } from './service.ts';
 import { sessionsPath } from './sessions.ts';
 import type { WebSettings } from './settings.ts';
 import { sharedPackages } from './shared.ts';
-import { mountedPath } from './shared-external.ts';
+import { mountedPath, triedPath } from './shared-external.ts';
 import { allExtensionPackages, applicationsOf } from './sites.ts';
 import { needsProxy, routesQuestion, workerProxy } from './worker-proxy.ts';
 import { workerServices } from './workers.ts';
@@ -61,6 +61,7 @@ export function wants(view: View, settings: WebSettings, files: readonly string[
       endpointsConfig,
       sessionsPath,
       mountedPath,
+      triedPath,
       ...applicationsOf(view).flatMap(({ name }) => {
         const { state, account } = applicationPaths(name);
         return [state, account];

@@ -14,6 +14,7 @@ import { apache, fpmOf, packagesOf } from './service.ts';
 import { sessionFiles } from './sessions.ts';
 import type { WebSettings } from './settings.ts';
 import { planShared, reconnectShared } from './shared.ts';
+import { tryNext } from './shared-external.ts';
 import { remountShared } from './shared-memory.ts';
 import { formerPoolsPath, siteFiles } from './site-files.ts';
 import { allExtensionPackages, sitesOf } from './sites.ts';
@@ -53,6 +54,7 @@ export function plan(input: RoleInput<WebSettings>): Step[] {
     ...reconnectShared(view, observed),
     ...remountShared(view, observed),
     ...ensurePackages(observed, allExtensionPackages(view), 'an application'),
+    ...tryNext(view, observed),
   ];
 }
 

@@ -14,6 +14,11 @@ const why = 'all web nodes share the files that applications write';
 const commands = {
   make: { id: 'shared-folder-created', does: 'create a folder for the common files', why },
   mount: { id: 'shared-files-mounted', does: 'mount the common files', why },
+  try: {
+    id: 'shared-mount-tried',
+    does: 'try to mount the new place of the common files',
+    why: 'they are being moved',
+  },
   secure: {
     id: 'shared-mount-secured',
     does: `mount the common files with ${safeMountOptions}`,
@@ -71,6 +76,16 @@ export function mountRemote({ type, source, options }: RemoteFiles): CommandStep
     makeHidden(point),
     sharedCommand('mount', 'mount', '-t', type, '-o', options, source, point),
     ...showFolder(point, options),
+    sharedCommand('tidy', 'umount', '--lazy', point),
+  ];
+}
+
+/** Mounts a file system of another machine where no application sees it, and unmounts it. */
+export function tryRemote({ type, source, options }: RemoteFiles): CommandStep[] {
+  const point = `${hiddenMounts}/trial`;
+  return [
+    makeHidden(point),
+    sharedCommand('try', 'mount', '-t', type, '-o', options, source, point),
     sharedCommand('tidy', 'umount', '--lazy', point),
   ];
 }

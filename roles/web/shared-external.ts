@@ -1,12 +1,13 @@
 import { ensureOff, ensurePackages } from '../model/ensure.ts';
-import { type ExternalMount, externalId, externalOf } from '../model/external-storage.ts';
+import { type ExternalMount, externalId, externalOf, nextOf } from '../model/external-storage.ts';
+import type { Details } from '../model/facts.ts';
 import { mountSeen } from '../model/mount.ts';
 import type { Observed } from '../model/observed.ts';
 import type { Step } from '../model/step.ts';
 import { volumeName } from '../model/storage.ts';
 import type { View } from '../model/view.ts';
 import { sharedClient } from './shared-client.ts';
-import { hiddenMounts, makePoint, mountRemote } from './shared-commands.ts';
+import { hiddenMounts, makePoint, mountRemote, tryRemote } from './shared-commands.ts';
 import { nfsClientPackages } from './shared-nfs.ts';
 
 /** The file system outside the cluster that this node should mount. Undefined while the cluster stores the files. */
@@ -50,4 +51,30 @@ export function planExternal(view: View, external: ExternalMount, observed: Obse
     ...mountRemote(external),
     { kind: 'file', id: 'shared-mount-noted', file, why },
   ];
+}
+
+/** Names the run of `muster storage move` whose file system this node could mount. */
+export const triedPath = `${hiddenMounts}/tried`;
+
+/** Mounts the file system of a move once. Otherwise a node that cannot do it would be found only after the switch. */
+export function tryNext(view: View, observed: Observed): Step[] {
+  const next = nextOf(view);
+  if (next === undefined || observed.texts[triedPath] === next.run) return [];
+  const file = { path: triedPath, content: next.run, mode: 0o600, owner: 'root:root' };
+  return [
+    ...ensurePackages(observed, externalPackages(next), 'the mount of the common files'),
+    ...tryRemote(next),
+    {
+      kind: 'file',
+      id: 'shared-mount-noted',
+      file,
+      why: 'muster storage move waits until all web nodes can mount the new place',
+    },
+  ];
+}
+
+/** Tells the other nodes for which run this node has tried it. */
+export function triedDetail({ texts }: Observed): Details {
+  const tried = texts[triedPath];
+  return tried === undefined ? {} : { tried };
 }

@@ -1,5 +1,5 @@
 import { ensureFiles, ensurePackages, ensureService, serviceFingerprint } from '../model/ensure.ts';
-import { externalId } from '../model/external-storage.ts';
+import { externalId, nextOf } from '../model/external-storage.ts';
 import type { Details, Health } from '../model/facts.ts';
 import { mountSeen } from '../model/mount.ts';
 import type { Observed, Question } from '../model/observed.ts';
@@ -17,9 +17,8 @@ export const volumePackages = ['glusterfs-client'];
 
 /** The packages that the mount needs, by storage driver. */
 export function sharedPackages(view: View): readonly string[] {
-  const external = wantedExternal(view);
-  if (external !== undefined) return externalPackages(external);
-  return mountsNfs(view) ? nfsClientPackages : volumePackages;
+  const externals = [wantedExternal(view), nextOf(view)].filter((one) => one !== undefined);
+  return [...(mountsNfs(view) ? nfsClientPackages : volumePackages), ...externals.flatMap(externalPackages)];
 }
 
 /** Whether this node uses the volume, mounted or not. */

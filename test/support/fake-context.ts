@@ -68,6 +68,7 @@ const absentOperator: Operator = {
     { topic: 'errors', text: '# Errors\n' },
   ],
   completion: async (shell) => `# for ${shell}\n`,
+  undoing: (work) => work(),
   pause: async () => undefined,
 };
 

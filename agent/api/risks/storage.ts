@@ -1,6 +1,6 @@
 import { eligible } from '../../../coordinator/decide/choose-nodes.ts';
 import type { Risk } from '../../../coordinator/protocol/cluster.ts';
-import { externalId, externalOf, moveRisks } from '../../../roles/model/external-storage.ts';
+import { externalId, externalOf, moveRisks, nextOf } from '../../../roles/model/external-storage.ts';
 import type { NodeId } from '../../../roles/model/node.ts';
 import { paths } from '../../../roles/model/paths.ts';
 import { copies, healingRisk, holdersOf, type StorageView } from '../../../roles/model/storage.ts';
@@ -34,20 +34,20 @@ function notAnswering(view: View, members: readonly NodeView[]): Risk[] {
   return [{ code: 'storage-silent', sentence, next: whereToLook(view) }];
 }
 
-/** `muster storage move` waits until only the first of these risks is left. */
+/** `muster storage move` waits until no web node is late. */
 function openMove(view: View, members: readonly NodeView[]): Risk[] {
-  const external = externalOf(view);
-  if (external?.moving !== true) return [];
-  const { source, type } = external;
+  const [copied, external] = [nextOf(view), externalOf(view)];
+  const place = copied ?? (external?.moving === true ? external : undefined);
+  if (place === undefined) return [];
+  const { source, type, options } = place;
   const open = {
-    code: moveRisks.open,
+    code: copied === undefined ? moveRisks.switching : moveRisks.copying,
     sentence: `The move of the common files to ${source} is not complete.`,
-    next: `if the command has ended, run it again on the same node: muster storage move ${source} --type ${type}`,
+    next: `if the command has ended, run it again on the same node: muster storage move ${source} --type ${type} --options ${options}`,
   };
+  const [detail, wanted] = copied === undefined ? ['external', externalId(place)] : ['tried', copied.run];
   const web = members.filter(({ roles }) => roles.includes('web'));
-  const names = namesOf(
-    web.filter(({ facts }) => facts?.details?.web?.['external'] !== externalId(external)),
-  );
+  const names = namesOf(web.filter(({ facts }) => facts?.details?.web?.[detail] !== wanted));
   if (names === '') return [open];
   const sentence = `${source} is not mounted on ${names}: uploads there still go to the former place.`;
   return [{ code: moveRisks.late, sentence, next: `on ${names}: muster events` }, open];

@@ -36,11 +36,11 @@ if ($_GET['do'] === 'list') exit(json_encode(array_map('intval', array_column($d
 echo 'done';
 `;
 
-/** Deploys the application, and removes it with its database afterwards. `use` gets the requests for a URL of the cluster. */
+/** Deploys the application, and removes it with its database afterwards. `use` gets requests that go to some URLs in turn. */
 export async function withProbeApp<Result>(
   context: Context,
   client: Client,
-  use: (askAt: (url: string) => Ask) => Promise<Result>,
+  use: (askAt: (urls: readonly string[]) => Ask) => Promise<Result>,
 ): Promise<Result> {
   const { applications } = await client.applications.list();
   if (applications.some((one) => one.name === name)) throw inProgress();
@@ -51,7 +51,10 @@ export async function withProbeApp<Result>(
     await writeFile(join(folder, 'index.php'), page(key), { mode: 0o644 });
     const quiet = { ...context.out, write: () => undefined };
     await appDeploy({ ...context, out: quiet, err: quiet }, name, folder, { dryRun: false, canary: 0 });
-    return await use((url) => async (query) => {
+    let turn = 0;
+    return await use((urls) => async (query) => {
+      turn += 1;
+      const url = urls[turn % urls.length] ?? '';
       const headers = { host: domain, 'x-drill': key };
       const request = { host: new URL(url).hostname, path: `/?${query}`, headers, agent: false, timeoutMs };
       const { status, body } = await requestText(request);

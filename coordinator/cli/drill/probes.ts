@@ -8,20 +8,26 @@ type Kind = (typeof kinds)[number];
 
 /** Requests pages, writes rows and counts in a session, and remembers what was confirmed. */
 export class Probes {
-  /** The longest time without a success, in milliseconds. */
+  /**
+   * The longest time without a success, in milliseconds. If only some requests fail, there is no such time. So it is at least
+   * the time that all failed requests stand for.
+   */
   readonly waitedMs: Record<Kind, number> = { pages: 0, writes: 0, sessions: 0 };
   /** Whether the counter of the session has gone back. */
   lostSession = false;
   readonly #ask: Ask;
   readonly #nowMs: () => number;
   readonly #lastMs: Record<Kind, number>;
+  readonly #everyMs: number;
+  readonly #failed: Record<Kind, number> = { pages: 0, writes: 0, sessions: 0 };
   readonly #confirmed: number[] = [];
   #written = 0;
   #visits = 0;
   #isVisiting = false;
 
-  constructor(ask: Ask, nowMs: () => number) {
-    [this.#ask, this.#nowMs] = [ask, nowMs];
+  /** `everyMs`: the time between two calls of `send`. */
+  constructor(ask: Ask, nowMs: () => number, everyMs: number) {
+    [this.#ask, this.#nowMs, this.#everyMs] = [ask, nowMs, everyMs];
     this.#lastMs = { pages: nowMs(), writes: nowMs(), sessions: nowMs() };
   }
 
@@ -64,14 +70,18 @@ export class Probes {
   }
 
   async #try(kind: Kind, query: string, accept: (answer: string) => boolean): Promise<void> {
-    // A failed request shows in the time until the next success.
     const answer = await this.#ask(query).catch(() => undefined);
-    if (answer === undefined || !accept(answer)) return;
+    const isDone = answer !== undefined && accept(answer);
+    if (!isDone) this.#failed[kind] += 1;
     this.#note(kind);
-    this.#lastMs[kind] = this.#nowMs();
+    if (isDone) this.#lastMs[kind] = this.#nowMs();
   }
 
   #note(kind: Kind): void {
-    this.waitedMs[kind] = Math.max(this.waitedMs[kind], this.#nowMs() - this.#lastMs[kind]);
+    this.waitedMs[kind] = Math.max(
+      this.waitedMs[kind],
+      this.#nowMs() - this.#lastMs[kind],
+      this.#failed[kind] * this.#everyMs,
+    );
   }
 }

@@ -39,15 +39,21 @@ export async function drill(
     context.err.write('Nothing was changed.\n');
     return exitCodes.failure.code;
   }
-  return withProbeApp(context, client, async (askAt) => {
-    for (const node of nodes) {
-      const url = status.urls.find((one) => new URL(one).hostname !== node.address) ?? '';
-      const { sentence, passed } = await drillNode(context, client, node, askAt(url), options);
-      context.out.write(`${sentence}\n`);
-      if (!passed) return exitCodes.failure.code;
-    }
-    return exitCodes.ok.code;
-  });
+  // Without a shared address, no balancer is drilled.
+  const shared = status.urls.filter(
+    (url) => !status.nodes.some(({ address }) => address === new URL(url).hostname),
+  );
+  const urls = shared.length > 0 ? shared : status.urls;
+  return context.operator.undoing(() =>
+    withProbeApp(context, client, async (askAt) => {
+      for (const node of nodes) {
+        const { sentence, passed } = await drillNode(context, client, node, askAt(urls), options);
+        context.out.write(`${sentence}\n`);
+        if (!passed) return exitCodes.failure.code;
+      }
+      return exitCodes.ok.code;
+    }),
+  );
 }
 
 function requireSafe(status: StatusReport, nodes: readonly NodeStatus[]): void {
@@ -81,7 +87,7 @@ async function drillNode(
   await until(context, 'the application of the drill does not answer', () => ask('do=prepare'));
   await untilWhole(context, client, node);
   const nowMs = (): number => context.now().getTime();
-  const probes = new Probes(ask, nowMs);
+  const probes = new Probes(ask, nowMs, everyMs);
   const [damage, done] = [new AbortController(), new AbortController()];
   const measuring = (async (): Promise<void> => {
     while (!done.signal.aborted && !context.signal.aborted) {

@@ -8,7 +8,7 @@ export interface Tally {
 
 /** Apache's format `combined`, and the milliseconds of the request. Former versions of muster did not log those. */
 const request =
-  /^\S+ \S+ .*?\] "(?<method>\S+) (?<path>[^\s?"]*)(?:[^"\\]|\\.)*" (?<status>\d{3}) \S+ "(?:[^"\\]|\\.)*" "(?<agent>(?:[^"\\]|\\.)*)"(?: (?<ms>\d+))?$/;
+  /^\S+ \S+ .*?\] "(?<method>\S+) (?<path>[^\s?"]*)(?=[\s?"])(?:[^"\\]|\\.)*" (?<status>\d{3}) \S+ "(?:[^"\\]|\\.)*" "(?<agent>(?:[^"\\]|\\.)*)"(?: (?<ms>\d+))?$/;
 
 /** The first word of a user agent that names a crawler. Any client can claim any name. */
 const crawler = /[\w-]{0,40}(bot|spider|crawler|slurp|externalhit|externalagent)\b/i;

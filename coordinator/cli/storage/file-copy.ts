@@ -9,7 +9,7 @@ import { hiddenMounts } from '../../../roles/web/shared-commands.ts';
 /** Copies the common files on this machine. All functions throw `command-failed` or `command-missing`. */
 export interface FileCopy {
   /** Mounts the former and the new place where only root reaches them. Throws `not-allowed` if the new one has other files. */
-  open(external: ExternalMount): Promise<void>;
+  open(external: ExternalMount, cluster: string): Promise<void>;
   /** Makes the new place equal to the former one. */
   mirror(): Promise<void>;
   /** Whether this machine still has the mount of the former place from `open`. */
@@ -21,7 +21,7 @@ export interface FileCopy {
 
 const [former, next] = [`${hiddenMounts}/move-from`, `${hiddenMounts}/move-to`];
 
-/** Is in the new place until the switch. Only with this file may a later run delete files there. */
+/** Is in the new place until the switch. It names the cluster: only a later run of the same one may delete files there. */
 const mark = '.muster-move';
 
 /** Entries that belong to a file system, or to muster's health checks. They are neither copied nor deleted. */
@@ -51,7 +51,7 @@ export function fileCopy(signal: AbortSignal): FileCopy {
       while (await isMounted(point)) await run(undefined, 'umount', ['--lazy', point]);
   };
   return {
-    open: async ({ type, source, options }) => {
+    open: async ({ type, source, options }, cluster) => {
       await run(signal, 'rsync', ['--version']);
       await close();
       for (const point of [former, next]) await mkdir(point, { recursive: true, mode: 0o700 });
@@ -60,8 +60,9 @@ export function fileCopy(signal: AbortSignal): FileCopy {
       await run(signal, 'mount', ['-t', type, '-o', options, source, next]);
       const names = await readdir(next);
       const other = names.find((name) => !isForeign(name));
-      if (other !== undefined && !names.includes(mark)) throw notEmpty(source, other);
-      await writeFile(`${next}/${mark}`, '');
+      const isOwn = names.includes(mark) && (await readFile(`${next}/${mark}`, 'utf8')) === cluster;
+      if (other !== undefined && !isOwn) throw notEmpty(source, other);
+      await writeFile(`${next}/${mark}`, cluster);
     },
     mirror: () => copy(next, '--delete'),
     hasFormer: () => isMounted(former),

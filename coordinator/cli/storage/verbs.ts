@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import * as z from 'zod';
 import { MusterError } from '../../../roles/model/errors.ts';
 import {
@@ -5,6 +6,8 @@ import {
   externalId,
   externalOf,
   moveRisks,
+  type NextMount,
+  nextOf,
 } from '../../../roles/model/external-storage.ts';
 import type { SettingsChange, SettingsReport, StatusReport } from '../../protocol/cluster.ts';
 import { inForce } from '../app/closure/verbs.ts';
@@ -28,7 +31,7 @@ const longestPassSeconds = 30;
 /** Each pass has only the changes since the one before. If the third one is too slow, the number of files is the cause. */
 const mostPasses = 3;
 
-const [everyMs, switchSeconds] = [250, 45];
+const [everyMs, mountSeconds] = [250, 45];
 
 /** With these risks, this node may not see all files. */
 const blockingRisks = new Set(['storage-silent', 'files-away', 'files-not-shared']);
@@ -44,90 +47,139 @@ export async function storageMove(
   { type, options, yes }: MoveOptions,
 ): Promise<number> {
   const client = await context.connect();
-  const external = { type, source, options };
+  const next = { type, source, options, run: randomUUID() };
   const settings = await client.settings();
-  await client.checkSettings(withExternal(settings, { ...external, moving: true }));
   const present = externalOf(settings);
   if (present?.moving === true) {
-    if (externalId(present) !== externalId(external)) throw otherMove(present);
-    await finish(context, client, copy, present);
+    if (externalId(present) !== externalId(next)) throw otherMove(present);
+    await new Move(context, client, copy, { ...present, run: next.run }).finish();
   } else {
-    requireFiles(await client.status());
+    const begun = withStorage(settings, { next });
+    await client.checkSettings(begun);
+    const status = await client.status();
+    requireFiles(status);
     requireAnswer(context, { yes });
     if (!yes && !(await context.operator.confirm(`Move the common files to ${source}?`))) {
       context.err.write('Nothing was changed.\n');
       return exitCodes.failure.code;
     }
-    await move(context, client, copy, external);
+    // This fails if another run has switched meanwhile. One that has not switched ends before its next pass.
+    await client.changeSettings(begun);
+    await context.operator.undoing(() => new Move(context, client, copy, next).run(status.cluster.id));
   }
-  await client.changeSettings(withExternal(await client.settings(), external));
-  await copy.close();
   context.out.write(`All web nodes use ${source}. The former files were not deleted.\n`);
   return exitCodes.ok.code;
 }
 
-async function move(
-  context: Context,
-  client: Client,
-  copy: FileCopy,
-  external: ExternalMount,
-): Promise<void> {
-  await copy.open(external);
-  const seconds = await copyUntilFast(context, copy);
-  const { applications } = await client.applications.list();
-  const running = applications.filter(({ closure }) => closure?.state !== 'stopped').map(({ name }) => name);
-  if (seconds > longestPassSeconds && running.length > 0) throw tooSlow(seconds, running);
-  context.err.write('Visitors wait now, while the web nodes switch.\n');
-  try {
-    await Promise.all(
-      running.map((name) => inForce(context, client, name, { action: 'pause', seconds: pauseSeconds })),
+/** One run of the command. */
+class Move {
+  readonly #context: Context;
+  readonly #client: Client;
+  readonly #copy: FileCopy;
+  readonly #external: ExternalMount;
+  readonly #run: string;
+
+  constructor(context: Context, client: Client, copy: FileCopy, { type, source, options, run }: NextMount) {
+    [this.#context, this.#client, this.#copy, this.#run] = [context, client, copy, run];
+    this.#external = { type, source, options };
+  }
+
+  /** Whatever happens, visitors continue afterwards. Before the switch, a failure leaves only the copied files behind. */
+  async run(cluster: string): Promise<void> {
+    let paused: readonly string[] = [];
+    try {
+      await this.#copy.open(this.#external, cluster);
+      await this.#untilMounted(moveRisks.copying);
+      const seconds = await this.#copyUntilFast();
+      const { applications } = await this.#client.applications.list();
+      const running = applications
+        .filter(({ closure }) => closure?.state !== 'stopped')
+        .map(({ name }) => name);
+      if (seconds > longestPassSeconds && running.length > 0) throw tooSlow(seconds, running);
+      paused = running;
+      await this.#switch(running);
+    } finally {
+      const client = await this.#context.connect({ uninterrupted: true });
+      // A pause that cannot be ended now ends by itself.
+      await Promise.allSettled(
+        paused.map((name) => client.applications.changeClosure(name, { action: 'resume' })),
+      );
+      const settings = await client.settings();
+      if (nextOf(settings)?.run === this.#run) {
+        await client.changeSettings(withStorage(settings, {}));
+        await this.#copy.close();
+      }
+    }
+  }
+
+  /** Waits until all web nodes have switched, and copies what they wrote until then. The former servers end after that. */
+  async finish(): Promise<void> {
+    if (!(await this.#copy.hasFormer())) throw formerGone();
+    await this.#untilMounted(moveRisks.switching);
+    await this.#copy.catchUp();
+    await this.#client.changeSettings(
+      withStorage(await this.#client.settings(), { external: this.#external }),
     );
-    await copy.mirror();
-    await client.changeSettings(withExternal(await client.settings(), { ...external, moving: true }));
-    await finish(context, client, copy, external);
-  } finally {
-    for (const name of running) await client.applications.changeClosure(name, { action: 'resume' });
+    await this.#copy.close();
+  }
+
+  async #switch(running: readonly string[]): Promise<void> {
+    this.#context.err.write('Visitors wait now, while the web nodes switch.\n');
+    const pause = { action: 'pause', seconds: pauseSeconds } as const;
+    await Promise.all(running.map((name) => inForce(this.#context, this.#client, name, pause)));
+    await this.#ownSettings();
+    await this.#copy.mirror();
+    const switched = { driver: 'external', external: { ...this.#external, moving: true } };
+    await this.#client.changeSettings(withStorage(await this.#ownSettings(), switched));
+    await this.finish();
+  }
+
+  /** Returns the seconds of the last pass. */
+  async #copyUntilFast(): Promise<number> {
+    const { err, now } = this.#context;
+    let seconds = Number.POSITIVE_INFINITY;
+    for (let pass = 1; pass <= mostPasses && (pass <= 2 || seconds > longestPassSeconds); pass += 1) {
+      err.write(
+        pass === 1 ? 'Copying the files.\n' : `Copying the changes of the last ${String(seconds)} s.\n`,
+      );
+      await this.#ownSettings();
+      const begunMs = now().getTime();
+      await this.#copy.mirror();
+      seconds = Math.ceil((now().getTime() - begunMs) / 1_000);
+    }
+    return seconds;
+  }
+
+  /** Throws `not-allowed` if another run has taken over. A pass would then delete the files that are uploaded after its switch. */
+  async #ownSettings(): Promise<SettingsReport> {
+    const settings = await this.#client.settings();
+    if (nextOf(settings)?.run === this.#run) return settings;
+    throw refused('another muster storage move was started', 'muster status');
+  }
+
+  /** Waits until this part of the move has begun, and no web node is late. Throws `peer-unreachable`. */
+  async #untilMounted(part: string): Promise<void> {
+    let [why, where] = ['this node has not received the new settings', 'muster status'];
+    for (let waitedMs = 0; waitedMs < mountSeconds * 1_000; waitedMs += everyMs) {
+      const { risks } = await this.#client.status();
+      const late = risks.find(({ code }) => code === moveRisks.late);
+      if (late === undefined && risks.some(({ code }) => code === part)) return;
+      if (late !== undefined) [why, where] = [late.sentence, late.next];
+      await this.#context.operator.pause(everyMs);
+    }
+    const next = `${where}; when the cause is corrected, run the same command again`;
+    throw new MusterError('peer-unreachable', {
+      what: `not all web nodes can use ${this.#external.source}`,
+      why,
+      next,
+    });
   }
 }
 
-/** Returns the seconds of the last pass. */
-async function copyUntilFast({ err, now }: Context, copy: FileCopy): Promise<number> {
-  let seconds = Number.POSITIVE_INFINITY;
-  for (let pass = 1; pass <= mostPasses && (pass <= 2 || seconds > longestPassSeconds); pass += 1) {
-    err.write(
-      pass === 1 ? 'Copying the files.\n' : `Copying the changes of the last ${String(seconds)} s.\n`,
-    );
-    const begunMs = now().getTime();
-    await copy.mirror();
-    seconds = Math.ceil((now().getTime() - begunMs) / 1_000);
-  }
-  return seconds;
-}
-
-/** Waits until all web nodes have switched, and copies what they wrote until then. Throws `peer-unreachable`. */
-async function finish(
-  context: Context,
-  client: Client,
-  copy: FileCopy,
-  { source }: ExternalMount,
-): Promise<void> {
-  if (!(await copy.hasFormer())) throw formerGone();
-  let why = 'this node has not received the new settings';
-  for (let waitedMs = 0; waitedMs < switchSeconds * 1_000; waitedMs += everyMs) {
-    context.signal.throwIfAborted();
-    const { risks } = await client.status();
-    const late = risks.find(({ code }) => code === moveRisks.late);
-    if (late === undefined && risks.some(({ code }) => code === moveRisks.open)) return copy.catchUp();
-    why = late?.sentence ?? why;
-    await context.operator.pause(everyMs);
-  }
-  const next = 'muster status; when the cause is corrected, run the same command again';
-  throw new MusterError('peer-unreachable', { what: `not all web nodes use ${source} yet`, why, next });
-}
-
-function withExternal({ revision, settings }: SettingsReport, external: ExternalMount): SettingsChange {
-  const storage = z.looseObject({}).parse(settings['storage'] ?? {});
-  return { revision, settings: { ...settings, storage: { ...storage, driver: 'external', external } } };
+/** The settings with these keys of `storage`. `next` stays only if it is one of them. */
+function withStorage({ revision, settings }: SettingsReport, keys: object): SettingsChange {
+  const { next: _next, ...storage } = z.looseObject({}).parse(settings['storage'] ?? {});
+  return { revision, settings: { ...settings, storage: { ...storage, ...keys } } };
 }
 
 function requireFiles({ nodes, risks }: StatusReport): void {

@@ -5,12 +5,12 @@ const secrets: readonly (readonly [RegExp, string])[] = [
   [/-----BEGIN [A-Z ]*PRIVATE KEY-----.*?-----END [A-Z ]*PRIVATE KEY-----/gs, removed],
   [/\bmuster1\.[\w.-]+/g, removed],
   // The account, the path and the query of a URL. The path of a webhook is its password.
-  [/\b([a-z][a-z\d+]*:\/\/)(?:[^\s/"]*@)?([^\s/"@?]+)(?:(\/)(?=[\s"]|$)|[/?][^\s"]+)?/gi, '$1$2$3'],
+  [/\b([a-z][a-z\d+]{0,20}:\/\/)(?:[^\s"]{0,500}@)?([^\s/"@?]+)(?:(\/)(?=[\s"]|$)|[/?][^\s"]+)?/gi, '$1$2$3'],
   [
-    /((?:password|passwd|pass|secret|token|key)["']?\s?[=:]\s?)(?:\\?"[^"]*"|'[^']*'|[^\s,"]+)/gi,
+    /((?:password|passwd|pwd|pass|secret|token|key)["']?\s?[=:]\s?)(?:\\?"[^"]*"|'[^']*'|[^\s,"]+)/gi,
     `$1"${removed}"`,
   ],
-  [/(identified (?:by|via|with)) .*/gi, `$1 ${removed}`],
+  [/(identified (?:by|via|with) |authorization: |--password |password\().*/gi, `$1${removed}`],
   [/[\w.+-]{1,64}@(?![\w-]+\.(?:muster|service)\b)[\w-]+(?:\.[\w-]+)*\.[a-z]{2,}\b/gi, removed],
 ];
 

@@ -2,6 +2,7 @@ import { createConnection } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 
+import { listen } from '../../../roles/model/listen.ts';
 import { endpointsSocket } from '../../../roles/web/endpoints-service.ts';
 import { needLeader } from '../machine/leader.ts';
 import { eventually } from './eventually.ts';
@@ -99,6 +100,12 @@ export const databasesOn = async (web: LabMachine, backend: 'reads' | 'writes'):
     .map((server) => server.get('srv_addr') ?? '')
     .filter((address) => address !== UNUSED_ADDRESS)
     .sort();
+
+/** The addresses of the caches to which a balancer sends requests. The other servers of that backend are web servers. */
+export const cachesOn = async (balancer: LabMachine): Promise<string[]> =>
+  serversIn(await query(balancer, RUNTIME, 'show servers state cache'))
+    .filter((server) => server.get('srv_port') === String(listen.cache) && ready(server))
+    .map((server) => server.get('srv_addr') ?? '');
 
 /** Waits until every balancer sends requests to exactly these machines. */
 export async function waitForRosters(

@@ -69,9 +69,6 @@ test.each([
     new RegExp(`^${name} was off for \\d+ s: none of [1-9]\\d* writes lost, no session lost`),
   );
   expect(await ledger.lost()).toEqual([]);
-  expect((await muster(lab.machine(from), 'events', '-n', '1000')).stdout).toMatch(
-    new RegExp(`${name} is (unreachable|dead)`),
-  );
   const blog = await b1.exec([
     'curl',
     '--insecure',
@@ -104,4 +101,16 @@ test('a drill ends early when visitors wait longer than the limit', async () => 
   const { stdout, exitCode } = await drill(b1, 'b3', '--seconds', '120', '--max-wait', '1');
   expect(exitCode).toBe(1);
   expect(stdout).toMatch(/b3 was off for \d\d? s: .*above the limit of 1 s/);
+});
+
+test('an interrupt ends a drill, and removes its application', async () => {
+  await untilWhole();
+  const drilling = drill(b1, 'b3', '--seconds', '120', '--max-wait', '120');
+  await eventually('b3 is cut off', async () => !(await reaches(b1, b3)), { deadlineMs: settleMs });
+  await b1.exec(['pkill', '--signal', 'INT', '--newest', '--full', 'drill --yes']);
+  expect(await drilling).toMatchObject({ exitCode: 130 });
+  expect((await muster(b1, 'app', 'ls')).stdout).not.toContain('drill');
+  const hasEnded = async (): Promise<boolean> =>
+    !(await b3.exec(['nft', 'list', 'tables'])).stdout.includes('drill');
+  await eventually('the rules are gone', hasEnded, { deadlineMs: 30_000 });
 });

@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { DbCluster, moveMs, summaryOf } from '../../harness/db-cluster.ts';
+import { DbCluster, moveMs, settleMs, summaryOf } from '../../harness/db-cluster.ts';
 import { eventually, type LabMachine } from '../../harness/index.ts';
 import { primaryOn } from '../../harness/primary.ts';
 
@@ -31,7 +31,9 @@ describe('the primary has its own kernel, and loses power with its page cache du
   afterEach(async () => stage.endLoads());
 
   test.each(cuts)('power cut %i: no acknowledged row is lost', async () => {
-    await stage.movePrimary((machine) => machine === b2);
+    // The move is refused whenever the emulated replica is late.
+    const moved = (): Promise<LabMachine> => stage.movePrimary((machine) => machine === b2);
+    await eventually('b2 is the primary', moved, { deadlineMs: settleMs, everyMs: 1_000 });
     const writing = await stage.startWrites(stage.b1, rowsPerSecond);
     expect(await primaryOn(stage.b1)).toBe(b2.name);
     await b2.kill();

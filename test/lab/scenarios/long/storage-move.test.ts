@@ -54,6 +54,17 @@ test('a file system that cannot be mounted changes nothing', async () => {
   expect(await sourceOn(b1)).toMatch(/muster$/);
 });
 
+test('a file system that another node cannot mount changes nothing', async () => {
+  const b3 = lab.machine('b3');
+  await b3.cut(server);
+  expect(await move('first')).toMatchObject({
+    exitCode: 1,
+    stderr: expect.stringContaining('is not mounted on b3'),
+  });
+  await b3.mend(server);
+  for (const machine of nodes) expect(await sourceOn(machine)).toMatch(/muster$/);
+});
+
 test.each(['first', 'second'])(
   'the files move to the %s file system: no upload and no page fails',
   async (volume) => {

@@ -14,6 +14,7 @@ const interrupt = {
   signal: new AbortController().signal,
   release: () => undefined,
   ignoredDuring: <Value>(work: () => Promise<Value>) => work(),
+  deferredDuring: <Value>(work: () => Promise<Value>) => work(),
 };
 const operator = createOperator(placeOf(join(root, 'agent')), interrupt);
 

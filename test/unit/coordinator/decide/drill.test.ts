@@ -14,7 +14,7 @@ const node = (name: string, ...roles: RoleName[]): NodeStatus => ({
   roles: roles.map((role) => ({ role, state: 'ready', reason: '' })),
 });
 
-const nodes = [node('b1', 'web', 'cache'), node('b2', 'web', 'db'), node('b3', 'db')];
+const nodes = [node('b1', 'web', 'cache'), node('b2', 'web', 'db'), node('b3', 'db', 'balancer')];
 const risk = (code: string): Partial<StatusReport> => ({ risks: [{ code, sentence: code, next: '' }] });
 
 test.each<[string, Partial<StatusReport>, string | undefined]>([
@@ -23,6 +23,8 @@ test.each<[string, Partial<StatusReport>, string | undefined]>([
   ['b2', risk('no-spare-voter'), 'no-spare-voter'],
   ['b2', risk('copies-behind'), 'copies-behind'],
   ['b2', { verdict: { level: 'degraded', sentence: 'b3 is dead' } }, 'b3 is dead'],
+  ['b2', risk('no-vip'), undefined],
+  ['b3', risk('no-vip'), 'no-vip'],
   ['b1', {}, 'no other node has the role cache'],
 ])('a drill of %s with %j is refused with: %s', async (name, more, why) => {
   const status: StatusReport = {

@@ -17,7 +17,7 @@ async function play(faults: {
     if (words.get('do') === 'session') return String((visits += 1));
     return words.get('do') === 'list' ? JSON.stringify(rows) : 'done';
   };
-  const probes = new Probes(ask, () => second * 1_000);
+  const probes = new Probes(ask, () => second * 1_000, 1_000);
   for (; second < 10; second += 1) {
     if (second === faults.forgetsRows) rows.splice(-2);
     if (second === faults.forgetsSession) visits -= 1;
@@ -31,6 +31,7 @@ test.each([
   { faults: {}, writes: { confirmed: 10, lost: 0 }, ms: 1_000, lostSession: false },
   { faults: { down: [3, 4, 5] }, writes: { confirmed: 7, lost: 0 }, ms: 4_000, lostSession: false },
   { faults: { down: [7, 8, 9] }, writes: { confirmed: 7, lost: 0 }, ms: 3_000, lostSession: false },
+  { faults: { down: [1, 3, 5, 7] }, writes: { confirmed: 6, lost: 0 }, ms: 4_000, lostSession: false },
   { faults: { forgetsRows: 5 }, writes: { confirmed: 10, lost: 2 }, ms: 1_000, lostSession: false },
   { faults: { forgetsSession: 5 }, writes: { confirmed: 10, lost: 0 }, ms: 1_000, lostSession: true },
 ])('the probes notice $faults', async ({ faults, ...wanted }) => {
