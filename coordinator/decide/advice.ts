@@ -26,6 +26,9 @@ export interface Advice {
 /** With less, the load of the idle services is all that the figures show. */
 export const leastRequestsPerSecond = 1;
 
+/** No estimate holds for a hundred times the traffic. */
+const leastUse = 0.01;
+
 /**
  * Estimates the limits of a cluster from its busiest interval. It assumes that the use of each thing grows in proportion to
  * the requests (the utilisation law), and that the mix of pages stays the same.
@@ -40,9 +43,15 @@ export function advise(nodes: readonly Measured[]): Advice {
   const peak = { index, requestsPerSecond };
   if (requestsPerSecond < leastRequestsPerSecond) return { peak, limits: [] };
   const uses = [...processors(nodes, index), ...workers(nodes, index), ...networks(nodes, index)];
+  // The load also counts work that waits, so it can be above 1. But the cluster did answer these requests.
   const limits = uses
-    .filter(({ used }) => used > 0)
-    .map(({ what, used, helps }) => ({ what, used, helps, requestsPerSecond: requestsPerSecond / used }));
+    .filter(({ used }) => used >= leastUse)
+    .map(({ what, used, helps }) => ({
+      what,
+      used,
+      helps,
+      requestsPerSecond: requestsPerSecond / Math.min(1, used),
+    }));
   return { peak, limits: limits.sort((a, b) => a.requestsPerSecond - b.requestsPerSecond) };
 }
 

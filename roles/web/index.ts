@@ -3,6 +3,7 @@ import { joinRevisions } from '../model/applied.ts';
 import { debianReleases, ownDebian } from '../model/debian-releases.ts';
 import { fingerprint } from '../model/fingerprint.ts';
 import { listen } from '../model/listen.ts';
+import { redisInstances } from '../model/redis.ts';
 import { selfOf } from '../model/view.ts';
 import type { Role } from '../role.ts';
 import { phpFilePaths, phpServices, stagesInForce } from './application-php.ts';
@@ -53,7 +54,7 @@ export const web: Role<WebSettings> = {
     apache,
     fpmOf(ownDebian(view)),
     ...workerServices(view),
-    redisEndpoints,
+    ...(redisInstances(view).length > 0 ? [redisEndpoints] : []),
     ...redisServices(view),
     ...(needsProxy(view) ? [workerProxy] : []),
   ],

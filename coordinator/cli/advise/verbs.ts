@@ -45,7 +45,7 @@ function renderAdvice({ peak, limits }: Advice): string {
   ];
   const rows = limits.map(({ what, used, requestsPerSecond }) => [
     what,
-    `${String(Math.round(used * 100))} %`,
+    `${String(Math.round(Math.min(1, used) * 100))} %`,
     rounded(requestsPerSecond),
     visitors(requestsPerSecond),
   ]);

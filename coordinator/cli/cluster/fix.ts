@@ -51,17 +51,14 @@ export async function fixFindings(
     context.err.write('Nothing was changed.\n');
     return exitCodes.failure.code;
   }
-  for (const {
-    argv: [program, ...words],
-  } of fixes) {
-    const { failed, stderr } = await execa(program, words, { reject: false });
-    if (!failed) continue;
-    const next = program === 'timedatectl' ? 'apt-get install systemd-timesyncd' : 'muster doctor';
-    throw new MusterError('command-failed', {
-      what: `${program} ${words.join(' ')} failed`,
-      why: oneLine(stderr),
-      next,
-    });
+  const results = await Promise.all(
+    fixes.map(({ argv: [program, ...words] }) => execa(program, words, { reject: false })),
+  );
+  const failure = results.find(({ failed }) => failed);
+  if (failure !== undefined) {
+    const { command, stderr } = failure;
+    const next = command.startsWith('timedatectl') ? 'apt-get install systemd-timesyncd' : 'muster doctor';
+    throw new MusterError('command-failed', { what: `${command} failed`, why: oneLine(stderr), next });
   }
   context.err.write('The changes were made. To check them: muster doctor\n');
   return code;

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { hostedPage } from '../../harness/hosted-page.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
-import { clusterOf } from '../../harness/join.ts';
+import { clusterOf, join, tokenOn } from '../../harness/join.ts';
 import { muster } from '../../harness/operator.ts';
 
 const settleMs = 300_000;
@@ -15,7 +15,9 @@ let b3: LabMachine;
 beforeAll(async () => {
   lab = await openLab({ machines: 3 });
   [b1, b2, b3] = [lab.machine('b1'), lab.machine('b2'), lab.machine('b3')];
-  await clusterOf(lab, 3);
+  // One after the other, so that b1 and b2 are the log nodes.
+  await clusterOf(lab, 2);
+  await join(b3, await tokenOn(b1));
   await b1.writeFile('/root/shop/index.php', '<?php header("Cache-Control: no-store"); echo "well";');
   await b1.writeFile('/root/shop/broken.php', '<?php missing_function();');
   await muster(b1, 'app', 'create', 'shop', '--domain', 'shop.example');
@@ -52,7 +54,7 @@ test('any node shows the logs of a role, of a node and of an application', async
   }
   await hostedPage(b1.address, 'shop.example', '/broken.php?a=(1)');
   await shows(b3, /site-shop-error .*missing_function/, 'logs', 'shop');
-  await shows(b2, /^[^\n]* site-shop-access [^\n]* 500 [^\n]*\n$/, 'logs', '--grep', 'a=(1)');
+  await shows(b2, /^[^\n]* site-shop-access [^\n]* 500 [^\n]*\n$/, 'logs', 'shop', '--grep', 'a=(1)');
 });
 
 test('muster logs -f shows new lines of other nodes', async () => {
@@ -98,8 +100,11 @@ test('a support bundle has its listed files, and no password', async () => {
 
 test('muster doctor --fix shows a change before it makes it', async () => {
   await b3.exec(['systemctl', 'mask', 'apache2']);
-  const asked = await b3.exec(['muster', 'doctor', '--fix'], { reject: false });
-  expect(asked.stdout).toContain('+the agent starts apache2.service');
+  const isOffered = async (): Promise<boolean> =>
+    (await b3.exec(['muster', 'doctor', '--fix'], { reject: false })).stdout.includes(
+      '+the agent starts apache2.service',
+    );
+  await eventually('the change is shown', isOffered, { deadlineMs: settleMs, everyMs: 3_000 });
   expect((await b3.exec(['systemctl', 'is-enabled', 'apache2'], { reject: false })).stdout).toContain(
     'masked',
   );

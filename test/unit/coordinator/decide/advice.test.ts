@@ -26,6 +26,7 @@ const measured = (name: string, role: RoleName, figures: Figures): Measured => (
 
 test.each<{ balancer?: Figures; web?: Figures; db?: Figures; first: string; at: number }>([
   { web: { loadPerCore: 0.5 }, first: 'web: processors', at: 200 },
+  { web: { loadPerCore: 3 }, first: 'web: processors', at: 100 },
   { db: { loadPerCore: 0.8 }, first: 'db: processors of b3', at: 125 },
   { balancer: { responseSeconds: 0.4, cacheHitShare: 0.5 }, first: 'web: 50 PHP workers', at: 250 },
   { balancer: { sentBytesPerSecond: 6_250_000 }, first: 'balancer: network of b1', at: 200 },
