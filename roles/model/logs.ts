@@ -37,10 +37,10 @@ const logNodeCount = 2;
  * lines when it is back. The first one has the longest history.
  */
 export function logNodesOf({ nodes }: Pick<View, 'nodes'>): readonly NodeView[] {
-  // An agent that has just started has not said yet what it can do.
-  const isAble = ({ record, verdict, facts }: NodeView): boolean =>
-    verdict !== 'left' &&
-    record.witness !== true &&
-    (facts?.health.node === undefined || hasMark(facts, logsMark));
+  const isAble = ({ record, verdict, facts }: NodeView): boolean => {
+    // An agent that has just started has not said yet what it can do. Each change would restart rsyslog on all nodes.
+    const isUnknown = (facts?.applied.node ?? '') === '' && facts?.hardware.init !== 'none';
+    return verdict !== 'left' && record.witness !== true && (isUnknown || hasMark(facts, logsMark));
+  };
   return nodes.filter(isAble).slice(0, logNodeCount);
 }
