@@ -73,10 +73,20 @@ function poolOf(view: View, observed: Observed): readonly NodeView[] {
     ({ verdict }) => verdict !== 'dead' && verdict !== 'left',
   );
   const wasIn = (node: NodeView): boolean => before.includes(serverOf(node));
+  if (hearsMinority(view) && carriers.some(wasIn)) return carriers.filter(wasIn);
   const usable = carriers.filter(
     (node) => node.verdict !== 'unreachable' && (node.facts?.health.cache?.state === 'ready' || wasIn(node)),
   );
   return usable.length > 0 ? usable : carriers.filter(wasIn);
+}
+
+/**
+ * Whether this node may be the one that is cut off. Its own memcached has old sessions when the network is back. With only that
+ * one in its pool, its first pages would show them.
+ */
+function hearsMinority({ nodes }: View): boolean {
+  const members = nodes.filter(({ verdict }) => verdict !== 'left' && verdict !== 'dead');
+  return 2 * members.filter(isReachable).length < members.length;
 }
 
 function serverOf({ record }: NodeView): string {

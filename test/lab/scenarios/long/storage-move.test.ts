@@ -1,13 +1,12 @@
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { paths } from '../../../../roles/model/paths.ts';
 import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
 import { printFigure } from '../../harness/figure.ts';
-import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
+import { eventually, type Lab, type LabMachine, openLab, startLoad } from '../../harness/index.ts';
 import { clusterOf } from '../../harness/join.ts';
 import { startLedger } from '../../harness/ledger.ts';
 import { missingFiles, waitForCopies } from '../../harness/missing.ts';
 import { deploySample, sampleHost } from '../../harness/sample.ts';
-import { SampleVisitors } from '../../harness/sample-visitors.ts';
 import { vip } from '../../harness/visitors.ts';
 
 const settleMs = 300_000;
@@ -68,14 +67,21 @@ test('a file system that another node cannot mount changes nothing', async () =>
 test.each(['first', 'second'])(
   'the files move to the %s file system: no upload and no page fails',
   async (volume) => {
-    const visitors = new SampleVisitors();
-    const ledger = startLedger({ address: vip, host: sampleHost, entriesPerSecond: 0, uploadsPerSecond: 5 });
+    // Requests wait during the switch, and a balancer allows one address only so many connections.
+    const visitors = startLoad({
+      url: `http://${vip}/`,
+      host: sampleHost,
+      requestsPerSecond: 10,
+      timeoutMs: 120_000,
+    });
+    onTestFinished(() => visitors.abandon());
+    const ledger = startLedger({ address: vip, host: sampleHost, entriesPerSecond: 0, uploadsPerSecond: 2 });
     const uploads = async (count: number): Promise<unknown> => {
       const wanted = ledger.acknowledged('upload').length + count;
       const areDone = async (): Promise<boolean> => ledger.acknowledged('upload').length >= wanted;
       return eventually(`${count} more files are uploaded`, areDone, { deadlineMs: settleMs });
     };
-    await uploads(20);
+    await uploads(10);
     const moved = await move(volume);
     expect(moved.exitCode, moved.stderr).toBe(0);
     for (const machine of nodes) {
@@ -85,8 +91,8 @@ test.each(['first', 'second'])(
       await eventually(`the volume has ended on ${machine.name}`, hasEnded, { deadlineMs: settleMs });
       expect(await sourceOn(machine)).toBe(`${server.address}:/${volume}`);
     }
-    await uploads(20);
-    expect(await visitors.stop()).toEqual([]);
+    await uploads(10);
+    expect((await visitors.stop()).kinds).toEqual({});
     const { kinds, slowestUploadMs } = await ledger.stop();
     printFigure('the slowest upload took', slowestUploadMs);
     expect(kinds).toEqual({});

@@ -59,6 +59,12 @@ describe('sessions are stored', () => {
       text: textOf([a], [self]),
     },
     {
+      what: 'in the same memcacheds while this node is cut off from most nodes',
+      nodes: [cacheOn(1), cacheOn(2, { verdict: 'unreachable' }), { ordinal: 3, verdict: 'unreachable' }],
+      before: both,
+      text: textOf([a, b], [self]),
+    },
+    {
       what: 'in the same memcacheds if none can be reached',
       nodes: [cacheOn(1, { verdict: 'unreachable' }), cacheOn(2, { verdict: 'unreachable' })],
       before: both,
