@@ -73,20 +73,20 @@ function poolOf(view: View, observed: Observed): readonly NodeView[] {
     ({ verdict }) => verdict !== 'dead' && verdict !== 'left',
   );
   const wasIn = (node: NodeView): boolean => before.includes(serverOf(node));
-  if (hearsMinority(view) && carriers.some(wasIn)) return carriers.filter(wasIn);
+  const isAway = (node: NodeView): boolean => node.verdict === 'unreachable' && !mayBeCutOff(view);
   const usable = carriers.filter(
-    (node) => node.verdict !== 'unreachable' && (node.facts?.health.cache?.state === 'ready' || wasIn(node)),
+    (node) => !isAway(node) && (node.facts?.health.cache?.state === 'ready' || wasIn(node)),
   );
   return usable.length > 0 ? usable : carriers.filter(wasIn);
 }
 
 /**
- * Whether this node may be the one that is cut off. Its own memcached has old sessions when the network is back. With only that
- * one in its pool, its first pages would show them.
+ * Whether this node may be the one that is cut off: the store does not answer it. Its own memcached has old sessions when the
+ * network is back. With only that one in its pool, its first pages would show them. Of two nodes, one has no store whenever the
+ * other one is down.
  */
-function hearsMinority({ nodes }: View): boolean {
-  const members = nodes.filter(({ verdict }) => verdict !== 'left' && verdict !== 'dead');
-  return 2 * members.filter(isReachable).length < members.length;
+function mayBeCutOff({ nodes, confirmed }: View): boolean {
+  return confirmed !== true && nodes.filter(({ verdict }) => verdict !== 'left').length > 2;
 }
 
 function serverOf({ record }: NodeView): string {

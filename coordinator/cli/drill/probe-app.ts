@@ -4,10 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { applicationPaths } from '../../../roles/model/application-paths.ts';
 import { MusterError } from '../../../roles/model/errors.ts';
+import type { DatabasesReport } from '../../protocol/databases.ts';
 import { requestText } from '../../protocol/http.ts';
 import { appDeploy } from '../app/verbs.ts';
 import type { Client } from '../client.ts';
 import type { Context } from '../context.ts';
+import { awaitDatabase } from '../db/await-database.ts';
 import type { Ask } from './probes.ts';
 
 /** A drill measures with an application of its own. So it uses the same path as visitors, and touches no data of theirs. */
@@ -44,6 +46,11 @@ export async function withProbeApp<Result>(
 ): Promise<Result> {
   const { applications } = await client.applications.list();
   if (applications.some((one) => one.name === name)) throw inProgress();
+  const isDropped = (databases: DatabasesReport['databases']): boolean =>
+    databases.every((one) => one.name !== name);
+  // The database of the last drill may still be there.
+  const late = { what: 'the drill was not started', next: `muster db drop ${name}` };
+  await awaitDatabase(context, client, isDropped, late);
   const key = randomBytes(16).toString('hex');
   const folder = await mkdtemp(join(tmpdir(), 'muster-'));
   await client.applications.create({ name, domains: [domain] });
@@ -75,6 +82,6 @@ function inProgress(): MusterError {
   return new MusterError('not-allowed', {
     what: 'the drill was not started',
     why: `the application ${name} exists: another drill runs, or one was killed`,
-    next: `if none runs: muster app rm ${name} --yes`,
+    next: `if none runs: muster app rm ${name} --yes; muster db drop ${name}`,
   });
 }

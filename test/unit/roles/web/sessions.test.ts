@@ -59,9 +59,9 @@ describe('sessions are stored', () => {
       text: textOf([a], [self]),
     },
     {
-      what: 'in the same memcacheds while this node is cut off from most nodes',
+      what: 'again in a silent memcached while the store does not answer this node',
       nodes: [cacheOn(1), cacheOn(2, { verdict: 'unreachable' }), { ordinal: 3, verdict: 'unreachable' }],
-      before: both,
+      before: textOf([a], [self]),
       text: textOf([a, b], [self]),
     },
     {
