@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { commandMark } from './command.ts';
 import { hasMark } from './facts.ts';
 import { paths } from './paths.ts';
 import type { NodeView, View } from './view.ts';
@@ -38,8 +39,8 @@ const logNodeCount = 2;
  */
 export function logNodesOf({ nodes }: Pick<View, 'nodes'>): readonly NodeView[] {
   const isAble = ({ record, verdict, facts }: NodeView): boolean => {
-    // An agent that has just started has not said yet what it can do. Each change would restart rsyslog on all nodes.
-    const isUnknown = (facts?.applied.node ?? '') === '' && facts?.hardware.init !== 'none';
+    // An agent that has just started has not reported any mark yet. Each change would restart rsyslog on all nodes.
+    const isUnknown = !hasMark(facts, commandMark) && facts?.hardware.init !== 'none';
     return verdict !== 'left' && record.witness !== true && (isUnknown || hasMark(facts, logsMark));
   };
   return nodes.filter(isAble).slice(0, logNodeCount);

@@ -1,12 +1,13 @@
 import { expect, test } from 'vitest';
+import { commandMark } from '../../../../roles/model/command.ts';
 import type { Facts } from '../../../../roles/model/facts.ts';
 import { logNodesOf, logsMark } from '../../../../roles/model/logs.ts';
 import type { NodeView } from '../../../../roles/model/view.ts';
 import { type NodeParts, nodeView } from '../../../support/sample-views.ts';
 
+const started = { [commandMark.name]: commandMark.value };
 const sends: Partial<Facts> = {
-  applied: { node: 'r1' },
-  details: { node: { [logsMark.name]: logsMark.value } },
+  details: { node: { ...started, [logsMark.name]: logsMark.value } },
 };
 
 function node(ordinal: number, said: Partial<Facts>, parts: NodeParts = {}): NodeView {
@@ -18,11 +19,11 @@ test.each([
   { when: 'is dead', first: node(1, sends, { verdict: 'dead' }), names: 'b1,b2' },
   {
     when: 'has just started',
-    first: node(1, { applied: { node: '' }, details: { node: {} } }),
+    first: node(1, { applied: { node: 'r1' }, details: { node: {} } }),
     names: 'b1,b2',
   },
   { when: 'was removed', first: node(1, sends, { verdict: 'left' }), names: 'b2,b3' },
-  { when: 'sends no logs', first: node(1, { applied: { node: 'r1' } }), names: 'b2,b3' },
+  { when: 'sends no logs', first: node(1, { details: { node: started } }), names: 'b2,b3' },
   {
     when: 'starts without systemd',
     first: node(1, { applied: {} }, { hardware: { init: 'none' } }),
