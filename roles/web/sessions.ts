@@ -68,12 +68,16 @@ function sessionsText(view: View, pool: readonly NodeView[]): string {
  * an address may change.
  */
 function poolOf(view: View, observed: Observed): readonly NodeView[] {
-  const before = (observed.texts[sessionsPath] ?? '').split('\n')[1]?.split(',') ?? [];
+  const [, servers, , webs] = (observed.texts[sessionsPath] ?? '').split('\n');
+  const before = servers?.split(',') ?? [];
+  // When the network is back, this node hears the others one after the other. The first one may not be a cache.
+  const wasAlone = webs === view.self && carriersOf(view, 'web').length > 1;
   const carriers = carriersOf(view, 'cache').filter(
     ({ verdict }) => verdict !== 'dead' && verdict !== 'left',
   );
   const wasIn = (node: NodeView): boolean => before.includes(serverOf(node));
-  const isAway = (node: NodeView): boolean => node.verdict === 'unreachable' && !mayBeCutOff(view);
+  const isAway = (node: NodeView): boolean =>
+    node.verdict === 'unreachable' && !hearsMinority(view) && !(wasAlone && wasIn(node));
   const usable = carriers.filter(
     (node) => !isAway(node) && (node.facts?.health.cache?.state === 'ready' || wasIn(node)),
   );
@@ -81,12 +85,12 @@ function poolOf(view: View, observed: Observed): readonly NodeView[] {
 }
 
 /**
- * Whether this node may be the one that is cut off: the store does not answer it. Its own memcached has old sessions when the
- * network is back. With only that one in its pool, its first pages would show them. Of two nodes, one has no store whenever the
- * other one is down.
+ * Whether this node may be the one that is cut off. Its own memcached has old sessions when the network is back. With only that
+ * one in its pool, its first pages would show them.
  */
-function mayBeCutOff({ nodes, confirmed }: View): boolean {
-  return confirmed !== true && nodes.filter(({ verdict }) => verdict !== 'left').length > 2;
+function hearsMinority({ nodes }: View): boolean {
+  const members = nodes.filter(({ verdict }) => verdict !== 'left' && verdict !== 'dead');
+  return 2 * members.filter(isReachable).length < members.length;
 }
 
 function serverOf({ record }: NodeView): string {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { nothingObserved } from '../../../../roles/model/observed.ts';
 import { valueOf } from '../../../../roles/model/secret.ts';
 import { sessionEnvironment, sessionFiles, sessionsPath } from '../../../../roles/web/sessions.ts';
-import { type NodeSketch, ready, starting, viewOf } from '../../../support/sketches.ts';
+import { type NodeSketch, ready, recordOf, starting, viewOf } from '../../../support/sketches.ts';
 
 const [a, b] = ['naaaaaaaaaaaa.muster:11211', 'nbbbbbbbbbbbb.muster:11211'];
 const [self, other] = ['naaaaaaaaaaaa', 'nbbbbbbbbbbbb'];
@@ -59,10 +59,16 @@ describe('sessions are stored', () => {
       text: textOf([a], [self]),
     },
     {
-      what: 'again in a silent memcached while the store does not answer this node',
+      what: 'again in a silent memcached while this node hears only a minority',
       nodes: [cacheOn(1), cacheOn(2, { verdict: 'unreachable' }), { ordinal: 3, verdict: 'unreachable' }],
       before: textOf([a], [self]),
       text: textOf([a, b], [self]),
+    },
+    {
+      what: 'still in a silent memcached when this node hears the first other one again',
+      nodes: [cacheOn(1), cacheOn(2, { verdict: 'unreachable' }), { ordinal: 3 }],
+      before: textOf([a, b], [self]),
+      text: textOf([a, b], [self, recordOf(3).id]),
     },
     {
       what: 'in the same memcacheds if none can be reached',
