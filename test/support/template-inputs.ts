@@ -55,7 +55,11 @@ const settings = Settings.parse({
   cluster: { vip: ['10.77.0.100/24'] },
   balancer: { hstsDays: 1, trusted: ['203.0.113.0/24'], acme: { email: 'a@shop.example' } },
   cache: { staticHost: 'static.example', staticSite: 'shop.example' },
-  storage: { external: { type: 'nfs4', source: 'nas.example:/files' }, limitGiB: { shop: 1 } },
+  storage: {
+    external: { type: 'nfs4', source: 'nas.example:/files' },
+    next: { type: 'nfs4', source: 'nas.example:/next', run: '00000000-0000-4000-8000-000000000000' },
+    limitGiB: { shop: 1 },
+  },
   backup: { target: '/mnt/backups' },
   mail: { relay: 'smtp://user@mail.example:587', from: 'a@shop.example' },
   alerts: { mail: ['a@shop.example'], command: '/bin/alert', ping: 'https://ping.example/a' },

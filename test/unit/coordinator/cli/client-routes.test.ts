@@ -15,8 +15,13 @@ function methodsOf(client: object): readonly Method[] {
   );
 }
 
-/** Can be every argument of the client: a name, the body of a request, or a file to upload. */
-const argument = { toString: () => 'b1', path: '/dev/null', sha256: '', bytes: 0 };
+/** Can be every argument of the client: a name, the body of a request, a file to upload, or a signal. */
+const argument = Object.assign(new AbortController().signal, {
+  toString: () => 'b1',
+  path: '/dev/null',
+  sha256: '',
+  bytes: 0,
+});
 
 async function call(method: Method): Promise<unknown> {
   const answer = method(argument, argument, argument);

@@ -196,8 +196,6 @@ test('the agent observes the services of the role and those that must stay disab
   expect(units(second)).toEqual(['muster-firewall.service', ...strays]);
   expect(node.services({ view: second, settings: {} }).map((service) => service.unit)).toEqual([
     'muster-firewall.service',
-    'muster-logs.service',
-    'rsyslog.service',
   ]);
 });
 
