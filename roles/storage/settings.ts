@@ -18,9 +18,12 @@ export const StorageSettings = z.strictObject({
     .union([z.null(), ExternalMount])
     .default(null)
     .describe('For external: the type, source and options with which every web node mounts the files.'),
-  next: NextMount.exactOptional().describe(
-    'Set by muster storage move while it copies the files. Every web node tries to mount it once.',
-  ),
+  next: z
+    .union([z.null(), NextMount])
+    .exactOptional()
+    .describe(
+      'Set by muster storage move while it copies the files. Set it to null to give up a move whose command was killed before the switch.',
+    ),
   /** Absent until the operator sets it, because former versions of muster refuse this key. */
   limitGiB: z
     .record(ApplicationName, z.int().min(1).max(1_048_576))

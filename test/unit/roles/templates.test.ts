@@ -33,6 +33,8 @@ const freeTexts = [
   // One argument of `mount` each. No shell reads them.
   'settings.storage.external.options',
   'settings.storage.external.source',
+  'settings.storage.next.options',
+  'settings.storage.next.source',
 ];
 
 /** The free texts that have several lines. */
