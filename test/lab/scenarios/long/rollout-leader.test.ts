@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { ApplicationRow } from '../../../../coordinator/protocol/apps.ts';
 import { Phase } from '../../../../roles/model/application.ts';
 import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
 import { clientOf } from '../../harness/cluster.ts';
@@ -41,10 +42,10 @@ test.each(Phase.options)(
       await eventually('there is a leader', () => leaderOn(lab.machine('b1')), { deadlineMs: settleMs }),
     );
     const operator = lab.machine(leader.name === 'b1' ? 'b2' : 'b1');
-    const { applications } = await clientOf(operator);
+    const shop = async (): Promise<ApplicationRow> =>
+      (await (await clientOf(operator)).applications.show('shop')).application;
     const deploying = deploy(operator, phase);
-    const isReached = async (): Promise<boolean> =>
-      (await applications.show('shop')).application.next?.phase === phase;
+    const isReached = async (): Promise<boolean> => (await shop()).next?.phase === phase;
     await eventually(`the rollout is in the phase ${phase}`, isReached, {
       deadlineMs: settleMs,
       everyMs: 10,
@@ -56,7 +57,7 @@ test.each(Phase.options)(
     const text = await eventually(
       'no rollout is in progress, and all nodes serve the same page',
       async () => {
-        const { application } = await applications.show('shop');
+        const application = await shop();
         const asked = ['curl', '--fail', '--header', `Host: ${host}`];
         const pages = await Promise.all(
           nodes.map((node) => node.exec([...asked, `http://${node.address}:8081/`])),
@@ -68,6 +69,6 @@ test.each(Phase.options)(
       { deadlineMs: settleMs },
     );
     process.stderr.write(`      ${phase}: ${text === phase ? 'completed' : 'reverted'}\n`);
-    expect((await applications.show('shop')).application.failed === undefined).toBe(text === phase);
+    expect((await shop()).failed === undefined).toBe(text === phase);
   },
 );
