@@ -208,7 +208,12 @@ describe('texts with hostile values, read by the real programs', () => {
       name,
       value,
     ]);
-    const own = new Set(['auto_prepend_file', 'memcached.sess_prefix', 'session.gc_probability']);
+    const own = new Set([
+      'auto_prepend_file',
+      'memcached.sess_prefix',
+      'session.save_path',
+      'session.gc_probability',
+    ]);
     expect(Object.fromEntries(found.filter(([name = '']) => !own.has(name)))).toEqual(ini);
   });
 
