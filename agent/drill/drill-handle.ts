@@ -5,7 +5,7 @@ import { MusterError } from '../../roles/model/errors.ts';
 import type { Clock, Commands } from '../../roles/model/ports.ts';
 import type { View } from '../../roles/model/view.ts';
 import { type DrillControl, drillRules, drillTable } from '../../roles/node/drill-rules.ts';
-import { wholeLines } from '../host/collected-logs.ts';
+import { type Lines, wholeLines } from '../host/collected-logs.ts';
 import type { Journal } from '../runtime/journal.ts';
 
 export interface DrillParts {
@@ -14,8 +14,6 @@ export interface DrillParts {
   readonly journal: Pick<Journal, 'tell'>;
   readonly source: { readonly peers: Pick<PeerApi, 'open'> };
 }
-
-type Lines = AsyncIterable<readonly string[]>;
 
 /** Both return when the node is cut off. It is back when the lines end, or when the signal aborts. */
 export interface DrillHandle {

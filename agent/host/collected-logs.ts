@@ -18,6 +18,9 @@ export interface LogSelection {
   readonly follow: boolean;
 }
 
+/** Lines as they come, several at a time. */
+export type Lines = AsyncIterable<readonly string[]>;
+
 /** The length of `2026-01-31T14`, with which the name of each file begins. */
 const hourLength = 13;
 

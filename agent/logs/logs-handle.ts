@@ -5,10 +5,8 @@ import type { PeerApi } from '../../coordinator/protocol/peer-client.ts';
 import { MusterError } from '../../roles/model/errors.ts';
 import { logNodesOf } from '../../roles/model/logs.ts';
 import type { View } from '../../roles/model/view.ts';
-import { readLogs, wholeLines } from '../host/collected-logs.ts';
+import { type Lines, readLogs, wholeLines } from '../host/collected-logs.ts';
 import { logPattern } from './log-pattern.ts';
-
-type Lines = AsyncIterable<readonly string[]>;
 
 /** The collected logs. The lines come several at a time. */
 export interface LogsHandle {

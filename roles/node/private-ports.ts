@@ -1,9 +1,9 @@
 import { firewallTable } from '../model/adverts.ts';
-import { userIdOf, userIds } from '../model/application-user.ts';
+import { userIds } from '../model/application-user.ts';
 import { lines } from '../model/text.ts';
 import type { View } from '../model/view.ts';
 import { firstPacket } from './nft.ts';
-import { firstFreePort, ownPortsText, rangeText } from './taken-ports.ts';
+import { firstFreePort, ownPortsText, rangeText, usersOf } from './taken-ports.ts';
 
 /**
  * An application may open a TCP port for itself, as a headless browser or a renderer does. Such programs trust every local
@@ -25,10 +25,8 @@ const others = 'calls_of_others';
 const callsOf = (user: number): string => `calls_of_${String(user)}`;
 
 /** Lets no application connect to a port that another one has opened on this machine. Empty without applications. */
-export function privatePortRules({ applications = [], applicationUsers }: View): string {
-  const users = applications
-    .flatMap(({ name }) => userIdOf(applicationUsers, name) ?? [])
-    .sort((a, b) => a - b);
+export function privatePortRules(view: View): string {
+  const users = usersOf(view);
   if (users.length === 0) return '';
   const all = rangeText(userIds);
   const note = (set: string): string => `update @${set} { tcp sport . tcp dport }`;

@@ -72,10 +72,9 @@ export const outgoingPortsPath = '/proc/sys/net/ipv4/ip_local_port_range';
  * other applications only through a balancer, as visitors do, and only their own Redis and memcached.
  */
 export function takenPortRules(view: View, { texts }: Pick<Observed, 'texts'>): string {
-  const { applications = [], applicationUsers } = view;
   const nodes = view.nodes.filter(({ verdict }) => verdict !== 'left').map(({ record }) => record.address);
   const cluster = [...new Set([...nodes, ...vipsOf(view).map(({ address }) => address)])].sort().join(', ');
-  const users = applications.flatMap(({ name }) => userIdOf(applicationUsers, name) ?? []);
+  const users = usersOf(view);
   if (users.length === 0) return '';
   const all = rangeText(userIds);
   const firstOutgoing = Number.parseInt(texts[outgoingPortsPath] ?? '', 10);
@@ -85,12 +84,10 @@ export function takenPortRules(view: View, { texts }: Pick<Observed, 'texts'>): 
     `table inet ${firewallTable.table} {`,
     '  chain answers {',
     `    meta skuid != ${all} return`,
-    ...users
-      .sort((a, b) => a - b)
-      .map((id) => {
-        const own = `${String(redisPort(id))}, ${rangeText(workerPorts(id))}`;
-        return `    meta skuid ${String(id)} tcp sport { ${own} } return`;
-      }),
+    ...users.map((id) => {
+      const own = `${String(redisPort(id))}, ${rangeText(workerPorts(id))}`;
+      return `    meta skuid ${String(id)} tcp sport { ${own} } return`;
+    }),
     `    meta skuid ${all} drop`,
     `    tcp sport != { ${withoutUser} } drop`,
     '  }',
@@ -110,6 +107,11 @@ export function takenPortRules(view: View, { texts }: Pick<Observed, 'texts'>): 
     '  }',
     '}',
   );
+}
+
+/** The user ids of all applications, the lowest first. */
+export function usersOf({ applications = [], applicationUsers }: View): readonly number[] {
+  return applications.flatMap(({ name }) => userIdOf(applicationUsers, name) ?? []).sort((a, b) => a - b);
 }
 
 /** The ports of Redis and memcached to which the application with this user id may connect. */

@@ -2,6 +2,7 @@ import type { Context } from 'hono';
 import { stream } from 'hono/streaming';
 import { LogsQuery } from '../../../coordinator/protocol/logs.ts';
 import { messageOf } from '../../../roles/model/errors.ts';
+import type { Lines } from '../../host/collected-logs.ts';
 import { parse } from '../parse.ts';
 import type { App, AppParts } from '../router-parts.ts';
 import { viewOf } from './view.ts';
@@ -25,10 +26,7 @@ export function logRoutes(app: App, { handle }: Pick<AppParts, 'handle'>): void 
  * Answers with lines as they come, and with an empty line every few seconds. If their source fails, the last line is `!` and
  * the reason. The signal aborts when the client disconnects.
  */
-export async function sendLines(
-  c: Context,
-  open: (gone: AbortSignal) => Promise<AsyncIterable<readonly string[]>>,
-): Promise<Response> {
+export async function sendLines(c: Context, open: (gone: AbortSignal) => Promise<Lines>): Promise<Response> {
   const gone = new AbortController();
   const source = await open(AbortSignal.any([gone.signal, c.req.raw.signal]));
   c.header('content-type', 'text/plain; charset=utf-8');

@@ -5,7 +5,7 @@ import { eventually, type Lab, type LabMachine, openLab } from '../../harness/in
 import { clusterOf } from '../../harness/join.ts';
 import { startLedger } from '../../harness/ledger.ts';
 import { waitForCopies } from '../../harness/missing.ts';
-import { muster } from '../../harness/operator.ts';
+import { muster, signalService } from '../../harness/operator.ts';
 import { deploySample, sampleHost } from '../../harness/sample.ts';
 import { vip } from '../../harness/visitors.ts';
 import { blogHost, certifyBlog, deployBlog, setUp } from '../../harness/wordpress.ts';
@@ -84,13 +84,13 @@ test('the kernel ends a drill when the agents are frozen, and no second drill st
   await untilWhole();
   const drilling = drill(b1, 'b3', '--seconds', '30', '--max-wait', '120');
   await eventually('b3 is cut off', async () => !(await reaches(b1, b3)), { deadlineMs: settleMs });
-  await b3.exec(['systemctl', 'kill', '--kill-whom=main', '--signal=STOP', 'muster']);
+  await signalService(b3, 'muster', 'STOP');
   expect(await drill(b1, 'b2')).toMatchObject({
     exitCode: 1,
     stderr: expect.stringMatching(/not drilled|not started/),
   });
   await eventually('b3 is back', () => reaches(b3, b1), { deadlineMs: settleMs });
-  await b3.exec(['systemctl', 'kill', '--kill-whom=main', '--signal=CONT', 'muster']);
+  await signalService(b3, 'muster', 'CONT');
   await drilling;
 });
 
