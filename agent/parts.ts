@@ -171,7 +171,12 @@ export async function build(input: AgentInput): Promise<Parts> {
     source,
     view,
   });
-  const monitor = new Monitor({ ...host, signal, view });
+  const monitor = new Monitor({
+    ...host,
+    signal,
+    view,
+    report: (words) => facts.setWatched('node', words, 'errors'),
+  });
   const mover = new Failover({ clock, journal, source, view, servers });
   const made = {
     config,

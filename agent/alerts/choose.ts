@@ -27,7 +27,7 @@ const [shortSeconds, minute, quarter, hour] = [15, 60, 900, 3_600];
  * The risks of `muster status` that are sent, by code. All others, for example a missing second machine, are no news: the
  * operator finds them in `muster status`. The time is longer where muster itself usually ends the problem.
  */
-const rules: Readonly<Record<string, Rule>> = {
+export const alertRules: Readonly<Record<string, Rule>> = {
   'store-not-writable': { afterSeconds: shortSeconds, byMaintenance: true },
   'primary-lost': { afterSeconds: shortSeconds, byMaintenance: true },
   'primary-stuck': { afterSeconds: shortSeconds },
@@ -40,6 +40,7 @@ const rules: Readonly<Record<string, Rule>> = {
   'no-reads': { afterSeconds: 2 * minute, byMaintenance: true },
   'no-acker': { afterSeconds: quarter, byMaintenance: true },
   'replica-behind': { afterSeconds: quarter, byMaintenance: true },
+  'many-errors': { afterSeconds: minute },
   'files-away': { afterSeconds: minute, byMaintenance: true },
   'storage-silent': { afterSeconds: 2 * minute, byMaintenance: true },
   'sessions-failed': { afterSeconds: 2 * minute, each: true },
@@ -90,7 +91,7 @@ export function alertsIn({ verdict, risks, nodes }: StatusReport, isUpdating: bo
         ]
       : [];
   const found = risks.flatMap(({ code, sentence, next }): Alert[] => {
-    const rule = rules[code];
+    const rule = alertRules[code];
     if (rule === undefined) return [];
     const { afterSeconds, each, byMaintenance } = rule;
     const id = each === true ? `${code}: ${next}` : code;

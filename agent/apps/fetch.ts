@@ -22,7 +22,7 @@ function holdersOf(view: View, name: string, release: Release): readonly NodeVie
 
 /** Fetches an archive from the first node that provides it. Throws `peer-unreachable` if none does. */
 export async function fetchArchive(
-  peers: Pick<PeerApi, 'open'>,
+  peers: Pick<PeerApi, 'stream'>,
   store: Pick<ReleaseStore, 'fetch'>,
   view: View,
   {
@@ -35,10 +35,7 @@ export async function fetchArchive(
   for (const { record } of holdersOf(view, name, release)) {
     try {
       const path = `/v1/apps/${name}/archives/${release.sha256}`;
-      const { status, stream } = await peers.open(record, path, signal);
-      if (status === 200) return await store.fetch(name, release, stream);
-      stream.destroy();
-      reasons.push(`${record.name} answers ${String(status)}`);
+      return await store.fetch(name, release, await peers.stream(record, path, signal));
     } catch (error) {
       reasons.push(`${record.name}: ${messageOf(error)}`);
     }

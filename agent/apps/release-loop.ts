@@ -32,7 +32,7 @@ export interface ReleaseLoopParts extends HealthCheckParts, CommandParts, Previe
   readonly random: Random;
   readonly journal: Journal;
   readonly store: ReleaseStore;
-  readonly peers: Pick<PeerApi, 'open'>;
+  readonly peers: Pick<PeerApi, 'stream'>;
   readonly view: () => View | undefined;
   /** Called when something changed on this machine. The plan and the reports of the web server depend on it. */
   readonly onChange: () => void;

@@ -54,12 +54,9 @@ export function backupHandle({ signal, backups, source, view }: BackupHandlePart
       if (now === undefined || donor === undefined || now.database?.primary !== now.self)
         throw notForYou('only the database primary replaces databases, and only by those of another node');
       const path = `/v1/backups/restored/${database}`;
-      beginLoad({ signal, sql: systemSql, loads: backups.loads }, now, database, async () => {
-        const { status, stream } = await source.peers.open(donor, path, signal);
-        if (status === 200) return stream;
-        stream.destroy();
-        throw new Error(`${donor.name} answers ${String(status)}`);
-      });
+      beginLoad({ signal, sql: systemSql, loads: backups.loads }, now, database, () =>
+        source.peers.stream(donor, path, signal),
+      );
       return backups.loads.last();
     },
     loading: () => backups.loads.last(),

@@ -1,5 +1,3 @@
-import { text } from 'node:stream/consumers';
-import { reportedError } from '../../coordinator/protocol/cluster.ts';
 import type { PeerApi, PeerPlace } from '../../coordinator/protocol/peer-client.ts';
 import { MusterError } from '../../roles/model/errors.ts';
 import type { Clock, Commands } from '../../roles/model/ports.ts';
@@ -12,7 +10,7 @@ export interface DrillParts {
   readonly commands: Commands;
   readonly clock: Pick<Clock, 'sleep'>;
   readonly journal: Pick<Journal, 'tell'>;
-  readonly source: { readonly peers: Pick<PeerApi, 'open'> };
+  readonly source: { readonly peers: Pick<PeerApi, 'stream'> };
 }
 
 /** Both return when the node is cut off. It is back when the lines end, or when the signal aborts. */
@@ -41,9 +39,7 @@ export function drillHandle({ commands, clock, journal, source }: DrillParts): D
     },
     ask: async (node, seconds, gone) => {
       const path = `/v1/nodes/${node.id}/drill?seconds=${String(seconds)}`;
-      const { status, stream } = await source.peers.open(node, path, gone, 'POST');
-      if (status === 200) return wholeLines(stream);
-      throw reportedError(await text(stream)) ?? notCutOff(`${node.name} answers ${String(status)}`);
+      return wholeLines(await source.peers.stream(node, path, gone, 'POST'));
     },
   };
 }

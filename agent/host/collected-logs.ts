@@ -8,7 +8,7 @@ import { execa } from 'execa';
 import { collectedLogs } from '../../roles/model/logs.ts';
 import { programOptions } from './environment.ts';
 import { ifThere } from './refusal.ts';
-import { background } from './streams.ts';
+import { inBackground } from './streams.ts';
 
 /** Which lines to read. `since`: ISO 8601. Without it, the last `lines` lines. */
 export interface LogSelection {
@@ -66,7 +66,6 @@ async function* search(
   pattern: string,
   signal: AbortSignal,
 ): AsyncGenerator<readonly string[]> {
-  const [first, ...rest] = background;
   const options = {
     ...programOptions(undefined, { LC_ALL: 'C' }),
     cancelSignal: signal,
@@ -74,11 +73,11 @@ async function* search(
     stderr: 'ignore',
   } as const;
   const files = names.map((name) => join(folder, name));
-  const merged = execa(first, [...rest, 'sort', '--merge', '--stable', '--key=1,1', ...files], {
+  const merged = execa(...inBackground(['sort', '--merge', '--stable', '--key=1,1', ...files]), {
     ...options,
     stdin: 'ignore',
   });
-  const found = execa(first, [...rest, 'grep', '--text', '--extended-regexp', `--regexp=${pattern}`], {
+  const found = execa(...inBackground(['grep', '--text', '--extended-regexp', `--regexp=${pattern}`]), {
     ...options,
     stdin: 'pipe',
   });
@@ -110,9 +109,9 @@ async function* newLines(
 ): AsyncGenerator<readonly string[]> {
   while (!signal.aborted) {
     for (const [name, size] of await sizesIn(folder)) {
-      let start = read.get(name) ?? 0;
       // The file was emptied.
-      if (size < start) start = 0;
+      if (size < (read.get(name) ?? 0)) read.set(name, 0);
+      let start = read.get(name) ?? 0;
       if (size === start) continue;
       for await (const some of wholeLines(createReadStream(join(folder, name), { start, end: size - 1 }))) {
         start += some.reduce((sum, line) => sum + Buffer.byteLength(line) + 1, 0);

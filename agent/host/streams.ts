@@ -27,7 +27,8 @@ function optionsOf({
   return { ...programOptions(undefined, environment), cancelSignal: signal };
 }
 
-function argvOf(argv: Argv): [string, string[]] {
+/** The program and the arguments that run a command in the background. */
+export function inBackground(argv: Argv): [string, string[]] {
   return [background[0], [...background.slice(1), ...argv]];
 }
 
@@ -36,7 +37,7 @@ function argvOf(argv: Argv): [string, string[]] {
  * not take the part for the whole. Throws `command-failed`.
  */
 export async function feed(argv: Argv, source: Source, options: StreamOptions): Promise<string> {
-  const program = execa(...argvOf(argv), { ...optionsOf(options), stdin: 'pipe' });
+  const program = execa(...inBackground(argv), { ...optionsOf(options), stdin: 'pipe' });
   let fault: unknown;
   async function* whole(): AsyncGenerator<Uint8Array> {
     try {
@@ -58,7 +59,7 @@ export async function feed(argv: Argv, source: Source, options: StreamOptions): 
 
 /** Runs a program without a time limit. Returns what it prints. Throws `command-failed`. */
 export async function runLong(argv: Argv, options: StreamOptions): Promise<string> {
-  const result = await execa(...argvOf(argv), { ...optionsOf(options), stdin: 'ignore' });
+  const result = await execa(...inBackground(argv), { ...optionsOf(options), stdin: 'ignore' });
   if (result.failed) throw failed(argv, result.stderr, howEnded(result));
   return result.stdout;
 }
@@ -66,7 +67,7 @@ export async function runLong(argv: Argv, options: StreamOptions): Promise<strin
 /** The output of a program as a stream. The stream fails with `command-failed` if the program does. */
 export async function* streamOf(argv: Argv, options: StreamOptions): AsyncGenerator<Uint8Array> {
   const buffer = { stdout: false, stderr: true } as const;
-  const program = execa(...argvOf(argv), { ...optionsOf(options), stdin: 'ignore', buffer });
+  const program = execa(...inBackground(argv), { ...optionsOf(options), stdin: 'ignore', buffer });
   try {
     yield* program.stdout as AsyncIterable<Uint8Array>;
     const result = await program;

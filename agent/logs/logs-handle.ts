@@ -1,5 +1,3 @@
-import { text } from 'node:stream/consumers';
-import { reportedError } from '../../coordinator/protocol/cluster.ts';
 import { type LogsQuery, logsPath } from '../../coordinator/protocol/logs.ts';
 import type { PeerApi } from '../../coordinator/protocol/peer-client.ts';
 import { MusterError } from '../../roles/model/errors.ts';
@@ -16,7 +14,7 @@ export interface LogsHandle {
   own(query: LogsQuery, signal: AbortSignal): Lines;
 }
 
-export function logsHandle(peers: Pick<PeerApi, 'open'>): LogsHandle {
+export function logsHandle(peers: Pick<PeerApi, 'stream'>): LogsHandle {
   const own: LogsHandle['own'] = (query, signal) =>
     readLogs({ ...query, pattern: logPattern(query), follow: query.follow === '1' }, signal);
   return {
@@ -26,9 +24,7 @@ export function logsHandle(peers: Pick<PeerApi, 'open'>): LogsHandle {
       const record = logNodes.find(({ verdict }) => verdict === 'alive')?.record;
       if (record === undefined) throw noLogNode(logNodes.map((node) => node.record.name));
       if (record.id === view.self) return own(query, signal);
-      const { status, stream } = await peers.open(record, logsPath(query, true), signal);
-      if (status === 200) return wholeLines(stream);
-      throw reportedError(await text(stream)) ?? noLogNode([record.name]);
+      return wholeLines(await peers.stream(record, logsPath(query, true), signal));
     },
   };
 }

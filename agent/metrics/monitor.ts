@@ -1,10 +1,12 @@
 import type { HistoryRange, HistoryReport } from '../../coordinator/protocol/history.ts';
 import { historyRanges } from '../../coordinator/protocol/history.ts';
 import { trafficIn, trafficQuestion } from '../../roles/balancer/traffic.ts';
+import type { Details } from '../../roles/model/facts.ts';
 import { paths } from '../../roles/model/paths.ts';
 import type { Clock, Random } from '../../roles/model/ports.ts';
 import type { View } from '../../roles/model/view.ts';
 import { startLoop } from '../runtime/loop.ts';
+import { errorDetails } from './error-share.ts';
 import { figuresOf } from './figures.ts';
 import { History } from './history.ts';
 import { type Measured, type MeasureParts, measure } from './measure.ts';
@@ -14,6 +16,8 @@ export interface MonitorParts extends MeasureParts {
   readonly random: Random;
   readonly signal: AbortSignal;
   readonly view: () => View | undefined;
+  /** Publishes details in the facts of this node, in place of the last ones. */
+  readonly report: (details: Details) => void;
 }
 
 const historyPath = `${paths.state}/history.json`;
@@ -77,6 +81,7 @@ export class Monitor {
         const nowMs = clock.monotonicMs();
         history.add(clock.now(), figuresOf(measured, before, (nowMs - beforeMs) / 1_000));
         [before, beforeMs] = [measured, nowMs];
+        this.#parts.report(errorDetails(history.read('hour', clock.now()).series));
         if (nowMs - this.#writtenAtMs >= writeEveryMs) await this.#write(history);
         return false;
       },

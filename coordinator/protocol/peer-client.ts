@@ -6,7 +6,7 @@ import type { CommandId } from '../../roles/model/command.ts';
 import { MusterError, messageOf } from '../../roles/model/errors.ts';
 import { listen } from '../../roles/model/listen.ts';
 import { type NodeId, nodeHostname } from '../../roles/model/node.ts';
-import { askedByNode, certificateProofHeader, commandHeader } from './cluster.ts';
+import { askedByNode, certificateProofHeader, commandHeader, reportedError } from './cluster.ts';
 import { deployKeyHeader } from './deploy-keys.ts';
 import { type HttpRequest, requestText, sendRequest } from './http.ts';
 
@@ -86,21 +86,23 @@ export class PeerApi {
     });
   }
 
-  /** Opens an answer whose body comes in pieces. Rejects with `peer-unreachable`. */
-  async open(
+  /** Opens an answer that comes in pieces, until the signal aborts. Rejects with the node's error, or `peer-unreachable`. */
+  async stream(
     node: PeerPlace,
     path: string,
     signal: AbortSignal,
     method: PeerRequest['method'] = 'GET',
-  ): Promise<{ readonly status: number; readonly stream: Readable }> {
+  ): Promise<Readable> {
     try {
       const asked = this.#request(node, { method, path });
       const stream = await sendRequest({ ...asked, agent: false, signal });
       // The error is necessary. Without it, a reader waits forever for the next part of a closed stream.
       stream.setTimeout(this.#silenceMs, () => stream.destroy(new Error('it is silent')));
-      return { status: stream.statusCode ?? 0, stream };
+      if (stream.statusCode === 200) return stream;
+      const said = await text(stream);
+      throw reportedError(said) ?? new Error(`it answers ${String(stream.statusCode)}: ${said}`);
     } catch (cause) {
-      throw silent(node, messageOf(cause), cause);
+      throw cause instanceof MusterError ? cause : silent(node, messageOf(cause), cause);
     }
   }
 
@@ -112,21 +114,11 @@ export class PeerApi {
     signal: AbortSignal,
   ): Promise<void> {
     try {
-      const { status, stream } = await this.open(node, path, signal);
-      if (status === 200) for await (const line of createInterface({ input: stream })) onLine(line);
-      else stream.destroy();
+      for await (const line of createInterface({ input: await this.stream(node, path, signal) }))
+        onLine(line);
     } catch {
       // The stream was refused, unreachable or aborted. The next request shows the reason.
     }
-  }
-
-  /**
-   * Returns an answer that is too long for memory as a stream. Rejects with `peer-unreachable`. Ends with the signal.
-   */
-  async stream(node: PeerPlace, path: string, signal: AbortSignal): Promise<Readable> {
-    const { status, stream } = await this.open(node, path, signal);
-    if (status !== 200) throw silent(node, `it answers ${status}: ${await text(stream)}`, undefined);
-    return stream;
   }
 
   /** Closes the idle connections. */

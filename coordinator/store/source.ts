@@ -49,7 +49,7 @@ export interface DecisionSource {
   /** The other voters that this node knows. Those that are silent come last. */
   readonly voters: () => readonly PeerPlace[];
   /** The APIs of the other nodes. */
-  readonly peers: Pick<PeerApi, 'ask' | 'open' | 'lines'>;
+  readonly peers: Pick<PeerApi, 'ask' | 'stream' | 'lines'>;
   /** Loads renewed certificates from disk. */
   readonly reload: () => Promise<void>;
   /** Follows the store until the signal aborts. */
@@ -61,7 +61,7 @@ export interface DecisionSource {
 /** The sources of decisions. */
 interface Ways {
   readonly own: OwnStore;
-  readonly peers: Pick<PeerApi, 'ask' | 'open' | 'lines' | 'close'>;
+  readonly peers: Pick<PeerApi, 'ask' | 'stream' | 'lines' | 'close'>;
 }
 
 export interface DecisionParts {

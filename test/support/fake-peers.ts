@@ -7,7 +7,7 @@ import { MusterError } from '../../roles/model/errors.ts';
 type Reply = PeerAnswer | ((request: PeerRequest) => PeerAnswer | Promise<PeerAnswer>);
 
 /** The APIs of other nodes in memory, by name. A node without an answer is unreachable. */
-export class FakePeers implements Pick<PeerApi, 'ask' | 'lines' | 'open' | 'close'> {
+export class FakePeers implements Pick<PeerApi, 'ask' | 'lines' | 'stream' | 'close'> {
   readonly answers = new Map<string, Reply>();
   /** The requests so far, for example `b1 GET /v1/decisions`. */
   readonly asked: string[] = [];
@@ -49,11 +49,11 @@ export class FakePeers implements Pick<PeerApi, 'ask' | 'lines' | 'open' | 'clos
   /** Archives, by node name and path. */
   readonly bodies = new Map<string, Uint8Array>();
 
-  async open({ name }: PeerPlace, path: string): ReturnType<PeerApi['open']> {
+  async stream({ name }: PeerPlace, path: string): ReturnType<PeerApi['stream']> {
     this.asked.push(`${name} GET ${path}`);
     const body = this.bodies.get(`${name} ${path}`);
-    const stream = Readable.from(body === undefined ? [] : [body]);
-    return { status: body === undefined ? 404 : 200, stream };
+    if (body === undefined) throw new Error('it answers 404');
+    return Readable.from([body]);
   }
 
   close(): void {

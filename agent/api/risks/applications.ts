@@ -1,8 +1,10 @@
 import type { Risk } from '../../../coordinator/protocol/cluster.ts';
 import { releaseOf } from '../../../roles/model/application.ts';
+import { isStopped } from '../../../roles/model/closed-hosts.ts';
 import { requirementsOf, unmetOn } from '../../../roles/model/requirements.ts';
 import { failedStore, sessionStoresOf, storeUnit } from '../../../roles/model/session-stores.ts';
 import { carriersOf, isReachable, type View } from '../../../roles/model/view.ts';
+import { errorMinutes, errorsDetail } from '../../metrics/error-share.ts';
 
 /** Names the applications that not every web node can run. The other nodes cannot replace those that can. */
 export function applicationRisks(view: View): Risk[] {
@@ -19,6 +21,16 @@ export function applicationRisks(view: View): Risk[] {
     const sentence = `${application.name} runs only on ${able.join(', ')}: it needs ${requirementsOf(release)}, but ${unable.join(', ')}.`;
     return [{ code: 'app-not-everywhere', sentence, next: `muster app show ${application.name}` }];
   });
+}
+
+/** Many visitors get errors. A stopped application answers 503 on purpose, and the balancers count these answers too. */
+export function errorRisk(view: View): Risk[] {
+  const { nodes, applications = [] } = view;
+  const said = nodes.filter(isReachable).map(({ facts }) => Number(facts?.details?.node?.[errorsDetail]));
+  const percent = Math.max(0, ...said.filter(Number.isInteger));
+  if (percent === 0 || applications.some(({ name }) => isStopped(view, name))) return [];
+  const sentence = `At least ${String(percent)} % of the requests of the last ${String(errorMinutes)} minutes got an error (status 500 or above).`;
+  return [{ code: 'many-errors', sentence, next: 'muster report' }];
 }
 
 /** Names the caches on which the memcached of an application has failed. */

@@ -1,6 +1,6 @@
 import { change } from '../change.ts';
 import type { Client } from '../client.ts';
-import { type Consent, requireAnswer } from '../consent.ts';
+import { type Consent, isConfirmed } from '../consent.ts';
 import type { Context, DeployContext } from '../context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { type AsData, answer, renderSentence } from '../render/answer.ts';
@@ -147,11 +147,7 @@ export async function appRm(context: Context, name: string, options: AppRemovalO
   context.err.write(
     `This deletes ${name} and its releases (${String(application.releases.length)}). ${hosts} will stop working. The uploads and the database are kept.\n`,
   );
-  requireAnswer(context, options);
-  if (!options.yes && (await context.operator.answer(`To confirm, type ${name}:`)) !== name) {
-    context.err.write('Nothing was changed.\n');
-    return exitCodes.failure.code;
-  }
+  if (!(await isConfirmed(context, options, { type: name }))) return exitCodes.failure.code;
   answer(context, await client.applications.remove(name), options, renderSentence);
   return exitCodes.ok.code;
 }

@@ -1,7 +1,7 @@
 import { MusterError } from '../../../roles/model/errors.ts';
 import type { BackupRequest, BackupsReport, BackupTask } from '../../protocol/backups.ts';
 import { schemaVersion } from '../../protocol/cluster.ts';
-import { type Consent, requireAnswer } from '../consent.ts';
+import { type Consent, isConfirmed } from '../consent.ts';
 import type { Context } from '../context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { type AsData, answer, renderSentence } from '../render/answer.ts';
@@ -70,11 +70,7 @@ export async function dbRestore(
   context.err.write(
     `This replaces the live database ${database} by the restored one. All later changes are lost, and pages that need it fail meanwhile.\n`,
   );
-  requireAnswer(context, options);
-  if (!options.yes && (await context.operator.answer(`To confirm, type ${database}:`)) !== database) {
-    context.err.write('Nothing was changed.\n');
-    return exitCodes.failure.code;
-  }
+  if (!(await isConfirmed(context, options, { type: database }))) return exitCodes.failure.code;
   return backupTask(context, { does: 'replace', database }, options);
 }
 

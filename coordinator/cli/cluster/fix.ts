@@ -1,7 +1,7 @@
 import { execa } from 'execa';
 import { MusterError } from '../../../roles/model/errors.ts';
 import type { Finding } from '../../protocol/cluster.ts';
-import { type Consent, requireAnswer } from '../consent.ts';
+import { type Consent, isConfirmed } from '../consent.ts';
 import type { Context } from '../context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { oneLine, painter } from '../render/text.ts';
@@ -46,11 +46,7 @@ export async function fixFindings(
   }
   const diff = fixes.map(({ before, after, argv }) => `-${oneLine(before)}\n+${after}: ${argv.join(' ')}\n`);
   context.out.write(`\n${renderDiff(diff.join(''), painter(context.out))}`);
-  requireAnswer(context, consent);
-  if (!consent.yes && !(await context.operator.confirm('Apply these changes?'))) {
-    context.err.write('Nothing was changed.\n');
-    return exitCodes.failure.code;
-  }
+  if (!(await isConfirmed(context, consent, 'Apply these changes?'))) return exitCodes.failure.code;
   const results = await Promise.all(
     fixes.map(({ argv: [program, ...words] }) => execa(program, words, { reject: false })),
   );

@@ -1,5 +1,5 @@
 import { MusterError } from '../../../roles/model/errors.ts';
-import { type Consent, requireAnswer } from '../consent.ts';
+import { type Consent, isConfirmed } from '../consent.ts';
 import type { Context, SqlPlace } from '../context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { type AsData, answer, renderSentence } from '../render/answer.ts';
@@ -52,11 +52,7 @@ export async function dbDrop(context: Context, name: string, options: AsData & C
   context.err.write(
     `This deletes the database ${name} with all its data (${sizeOf(found.bytes)}), on every node.\n`,
   );
-  requireAnswer(context, options);
-  if (!options.yes && (await context.operator.answer(`To confirm, type ${name}:`)) !== name) {
-    context.err.write('Nothing was changed.\n');
-    return exitCodes.failure.code;
-  }
+  if (!(await isConfirmed(context, options, { type: name }))) return exitCodes.failure.code;
   if (found.state !== 'being dropped') await client.dropDatabase(name);
   await awaitDatabase(context, client, (all) => all.every((one) => one.name !== name), {
     what: `the database ${name} is not deleted yet`,
@@ -99,11 +95,7 @@ export async function dbPromote(context: Context, node: string, options: Promote
     return exitCodes.ok.code;
   }
   context.err.write(renderSentence(effect));
-  requireAnswer(context, { yes });
-  if (!yes && (await context.operator.answer(`To confirm, type ${node}:`)) !== node) {
-    context.err.write('Nothing was changed.\n');
-    return exitCodes.failure.code;
-  }
+  if (!(await isConfirmed(context, { yes }, { type: node }))) return exitCodes.failure.code;
   await awaitApplied(context, client, node);
   if (context.signal.aborted) return exitCodes.interrupted.code;
   answer(context, await client.movePrimary(wish, false), { json }, renderSentence);

@@ -2,7 +2,7 @@ import { MusterError, messageOf } from '../../../roles/model/errors.ts';
 import { whyNoDrill } from '../../decide/drill.ts';
 import type { NodeStatus, StatusReport } from '../../protocol/cluster.ts';
 import type { Client } from '../client.ts';
-import { type Consent, requireAnswer } from '../consent.ts';
+import { type Consent, isConfirmed } from '../consent.ts';
 import type { Context } from '../context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { withProbeApp } from './probe-app.ts';
@@ -33,12 +33,8 @@ export async function drill(
       ? status.nodes.filter(({ self, verdict }) => !self && verdict !== 'left')
       : [(await client.node(name)).node];
   requireSafe(status, nodes);
-  requireAnswer(context, options);
   const question = `Cut off ${nodes.map((node) => node.name).join(', then ')} for ${String(options.seconds)} s? Requests in progress there fail.`;
-  if (!options.yes && !(await context.operator.confirm(question))) {
-    context.err.write('Nothing was changed.\n');
-    return exitCodes.failure.code;
-  }
+  if (!(await isConfirmed(context, options, question))) return exitCodes.failure.code;
   // Without a shared address, no balancer is drilled.
   const shared = status.urls.filter(
     (url) => !status.nodes.some(({ address }) => address === new URL(url).hostname),

@@ -1,7 +1,6 @@
 import { MusterError } from '../../../roles/model/errors.ts';
 import { change } from '../change.ts';
-import type { Client } from '../client.ts';
-import { type Consent, requireAnswer } from '../consent.ts';
+import { type Consent, isConfirmed } from '../consent.ts';
 import type { Context } from '../context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { type AsData, answer, renderSentence } from '../render/answer.ts';
@@ -82,21 +81,12 @@ export async function nodeRm(context: Context, node: string, options: RemovalOpt
     return exitCodes.ok.code;
   }
   context.err.write(renderSentence(effect));
-  requireAnswer(context, options);
-  if (!options.yes && !(await isNamed(context, client, node))) {
-    context.err.write('Nothing was changed.\n');
-    return exitCodes.failure.code;
-  }
+  const name = options.yes ? node : (await client.node(node)).node.name;
+  if (!(await isConfirmed(context, options, { type: name }))) return exitCodes.failure.code;
   const report = await removeInSteps(context, client, node);
   if (report === undefined) return exitCodes.interrupted.code;
   answer(context, report, options, renderSentence);
   return exitCodes.ok.code;
-}
-
-/** Asks for the name of the node, because a removal cannot be undone and a yes is typed too easily. */
-async function isNamed(context: Context, client: Client, node: string): Promise<boolean> {
-  const { name } = (await client.node(node)).node;
-  return (await context.operator.answer(`To confirm, type ${name}:`)) === name;
 }
 
 /** `muster node show NODE`: all known data of one node. */

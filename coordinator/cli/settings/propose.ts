@@ -1,5 +1,5 @@
 import type { SettingsReport } from '../../protocol/cluster.ts';
-import { type Consent, requireAnswer } from '../consent.ts';
+import { type Consent, isConfirmed } from '../consent.ts';
 import type { Context } from '../context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { painter } from '../render/text.ts';
@@ -22,11 +22,7 @@ export async function propose(
     return exitCodes.ok.code;
   }
   context.out.write(renderDiff(diff, painter(context.out)));
-  requireAnswer(context, consent);
-  if (!consent.yes && !(await context.operator.confirm('Apply these changes?'))) {
-    context.err.write('Nothing was changed.\n');
-    return exitCodes.failure.code;
-  }
+  if (!(await isConfirmed(context, consent, 'Apply these changes?'))) return exitCodes.failure.code;
   const after = await client.changeSettings(change);
   context.err.write(
     `The settings were changed (revision ${String(after.revision)}). To see the effect: muster events -f\n`,

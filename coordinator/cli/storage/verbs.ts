@@ -12,7 +12,7 @@ import {
 import type { SettingsChange, SettingsReport, StatusReport } from '../../protocol/cluster.ts';
 import { inForce } from '../app/closure/verbs.ts';
 import type { Client } from '../client.ts';
-import { type Consent, requireAnswer } from '../consent.ts';
+import { type Consent, isConfirmed } from '../consent.ts';
 import type { Context } from '../context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { FileCopy } from './file-copy.ts';
@@ -58,11 +58,8 @@ export async function storageMove(
     await client.checkSettings(begun);
     const status = await client.status();
     requireFiles(status);
-    requireAnswer(context, { yes });
-    if (!yes && !(await context.operator.confirm(`Move the common files to ${source}?`))) {
-      context.err.write('Nothing was changed.\n');
+    if (!(await isConfirmed(context, { yes }, `Move the common files to ${source}?`)))
       return exitCodes.failure.code;
-    }
     // This fails if another run has switched meanwhile. One that has not switched ends before its next pass.
     await client.changeSettings(begun);
     await context.operator.undoing(() => new Move(context, client, copy, next).run(status.cluster.id));

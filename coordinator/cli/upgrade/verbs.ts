@@ -1,6 +1,6 @@
 import { MusterError } from '../../../roles/model/errors.ts';
 import type { Client } from '../client.ts';
-import { type Consent, requireAnswer } from '../consent.ts';
+import { type Consent, isConfirmed } from '../consent.ts';
 import type { Context } from '../context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { oneLine } from '../render/text.ts';
@@ -43,11 +43,7 @@ export async function upgrade(
   }
   context.err.write(renderPlan(plan, builds.find(({ node }) => node.self)?.version ?? ''));
   if (dryRun) return exitCodes.ok.code;
-  requireAnswer(context, wish);
-  if (!wish.yes && !(await context.operator.confirm('Upgrade these nodes?'))) {
-    context.err.write('Nothing was changed.\n');
-    return exitCodes.failure.code;
-  }
+  if (!(await isConfirmed(context, wish, 'Upgrade these nodes?'))) return exitCodes.failure.code;
   for (const one of plan) {
     const tell = (sentence: string): void =>
       context.err.write(`${oneLine(one.node.name)}: ${oneLine(sentence)}\n`);

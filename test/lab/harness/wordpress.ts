@@ -14,6 +14,9 @@ const workshop = '/root/wordpress';
 /** Part of the second release. */
 const later = 'blog/wp-content/mu-plugins/caches.php';
 
+/** Part of the release with an object cache. */
+const objectCache = 'blog/wp-content/object-cache.php';
+
 /** Installs PHP packages and unpacks 2,600 files, on machines that share two cores. */
 const deployMs = 420_000;
 
@@ -39,7 +42,8 @@ export async function deployBlog(machine: LabMachine, without: readonly string[]
   await machine.exec(['mkdir', '-p', workshop]);
   await shell(machine, fetch);
   for (const [path, text] of copied.files) {
-    if (path !== later && !without.includes(path)) await machine.writeFile(`${workshop}/${path}`, text);
+    if (![later, objectCache, ...without].includes(path))
+      await machine.writeFile(`${workshop}/${path}`, text);
   }
   await shell(machine, deploy);
   return copied;
@@ -50,6 +54,14 @@ export async function deployCachedBlog(machine: LabMachine, { files, commands }:
   const text = files.get(later);
   if (text === undefined) throw new Error(`docs/wordpress.md has no ${later}`);
   await machine.writeFile(`${workshop}/${later}`, text);
+  await shell(machine, commands[3] ?? '');
+}
+
+/** Deploys a release with the object cache, as docs/wordpress.md says. `plugin`: a folder of the host with redis-cache. */
+export async function deployObjectCache(machine: LabMachine, plugin: string): Promise<void> {
+  await machine.put(plugin, `${workshop}/blog/wp-content/plugins/redis-cache`);
+  const { files, commands } = await examplesFrom('wordpress');
+  await machine.writeFile(`${workshop}/${objectCache}`, files.get(objectCache) ?? '');
   await shell(machine, commands[2] ?? '');
 }
 

@@ -1,4 +1,3 @@
-import { Readable } from 'node:stream';
 import type { ServerReport } from '../../../coordinator/protocol/databases.ts';
 import { NotConnected } from '../../../coordinator/protocol/http.ts';
 import type {
@@ -36,7 +35,7 @@ export interface SimPeersParts {
 }
 
 /** The APIs of the other nodes, over a simulated network. */
-export class SimPeers implements Pick<PeerApi, 'ask' | 'open' | 'lines' | 'close'> {
+export class SimPeers implements Pick<PeerApi, 'ask' | 'stream' | 'lines' | 'close'> {
   readonly #parts: SimPeersParts;
 
   constructor(parts: SimPeersParts) {
@@ -76,8 +75,8 @@ export class SimPeers implements Pick<PeerApi, 'ask' | 'open' | 'lines' | 'close
     stop();
   }
 
-  async open(): ReturnType<PeerApi['open']> {
-    return { status: 404, stream: Readable.from([]) };
+  async stream(): ReturnType<PeerApi['stream']> {
+    throw new Error('it answers 404');
   }
 
   close(): void {

@@ -37,8 +37,8 @@ describe('a new release', () => {
   let url = '';
 
   beforeAll(async () => {
-    lab = await openLab({ machines: 3 });
-    nodes = await clusterOf(lab, 3, { limitTo: 'pages' });
+    lab = await openLab({ machines: 4 });
+    nodes = await clusterOf(lab, 4, { limitTo: 'pages' });
     b1 = lab.machine('b1');
     url = `http://${b1.address}/`;
     await muster(b1, 'app', 'create', 'shop', '--domain', shopHost);
@@ -78,8 +78,8 @@ describe('a new release', () => {
     );
 
   /** Visitors without a session. On a slow host there are fewer. */
-  const visit = (): ReturnType<typeof startLoad> => {
-    const requestsPerSecond = Math.round((120 * 1_000) / scaled(1_000));
+  const visit = (onIdleHost = 120): ReturnType<typeof startLoad> => {
+    const requestsPerSecond = Math.round((onIdleHost * 1_000) / scaled(1_000));
     const load = startLoad({ url, host: shopHost, requestsPerSecond, timeoutMs: 20_000 });
     onTestFinished(() => load.abandon());
     return load;
@@ -113,7 +113,7 @@ describe('a new release', () => {
       exitCode: 1,
       stderr: expect.stringContaining('/up.php answers 500'),
     });
-    expect(await visitorsOf(release)).toEqual([0, 0, 0]);
+    expect(await visitorsOf(release)).toEqual([0, 0, 0, 0]);
     expect(await load.stop()).toMatchObject({ failed: 0 });
   });
 
@@ -143,19 +143,19 @@ describe('a new release', () => {
       async () => (await shop()).nodes.every(({ serves }) => serves === current),
       { deadlineMs: settleMs },
     );
-    expect(after).toHaveLength(3);
+    expect(after).toHaveLength(4);
   });
 
   test('that is good and has 50 MB reaches all nodes without a failed request', async () => {
     await put({ word: 'two' });
     await b1.exec(['sh', '-c', `head -c 50000000 /dev/urandom >${folder}/public/film.bin`]);
-    const load = visit();
+    const load = visit(300);
     const begunMs = performance.now();
     const { exitCode, stderr } = await deploy();
     const tookMs = performance.now() - begunMs;
     const report = await load.stop();
     await b1.exec(['rm', `${folder}/public/film.bin`]);
-    printFigure('a deploy of 50 MB took', tookMs);
+    printFigure(`a deploy of 50 MB during ${String(report.sent)} requests took`, tookMs);
 
     expect({ exitCode, stderr }).toMatchObject({ exitCode: 0 });
     expect(report).toMatchObject({ failed: 0, kinds: {} });

@@ -16,10 +16,10 @@ import {
 const settleMs = 180_000;
 const deployMs = 150_000;
 
-const visitors = 3_000;
+const visitors = 10_000;
 
 /** 100 visits a second. Most sessions are idle while a cache fails, so their copies depend on muster. */
-const betweenVisitsMs = 30_000;
+const betweenVisitsMs = 100_000;
 
 /** How long a cache is off. The other caches get the second copies in this time. */
 const offMs = 10_000;
@@ -98,12 +98,12 @@ describe('sessions on three caches', () => {
   test.each(['b1', 'b2', 'b3'])(
     'no session is lost when memcached on %s is killed or restarted',
     async (name) => {
-      for (const command of [['kill', '--signal=KILL'], ['restart']]) {
-        await during(`memcached on ${name}, ${command.join(' ')}`, async () => {
+      await during(`memcached on ${name} killed and restarted`, async () => {
+        for (const command of [['kill', '--signal=KILL'], ['restart']]) {
           await lab.machine(name).exec(['systemctl', ...command, 'muster-sessions-counter']);
           await waitForCopies(caches, visitors, settleMs);
-        });
-      }
+        }
+      });
     },
   );
 

@@ -4,6 +4,7 @@ import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { clusterOf } from '../../harness/join.ts';
 import { muster } from '../../harness/operator.ts';
+import { publishUpdates } from '../../harness/package-updates.ts';
 import { withReboots } from '../../harness/reboots.ts';
 import { putSlowPage, startVisitors, vip } from '../../harness/visitors.ts';
 
@@ -12,26 +13,6 @@ const upgradeMs = 20 * 60_000;
 
 /** The upgrade of the next node begins when the cluster has been healthy for 20 s. */
 const leastApartS = 20;
-
-/** Publishes the installed version of these packages with a higher number, in a source that only this machine has. */
-const publish = `set -e
-suffix=$0; mkdir -p /srv/source; cd /srv/source
-apt-get update -qq
-for name; do
-  rm -rf new "$name"_*.deb
-  apt-get download -qq "$name"; mv "$name"_*.deb old.deb
-  dpkg-deb -R old.deb new; rm old.deb
-  sed -i "s/^Version: .*/&$suffix/" new/DEBIAN/control
-  dpkg-deb -Zgzip -b new "$name.deb"
-done
-rm -r new; : >Packages
-for file in *.deb; do
-  dpkg-deb -f "$file" >>Packages
-  printf 'Filename: ./%s\\nSize: %s\\nSHA256: %s\\n\\n' "$file" "$(stat -c %s "$file")" \\
-    "$(sha256sum "$file" | cut -d ' ' -f 1)" >>Packages
-done
-echo 'deb [trusted=yes] file:/srv/source ./' >/etc/apt/sources.list.d/source.list
-apt-get update -qq`;
 
 /** By default, unattended-upgrades installs only packages of Debian. */
 const anySource = 'Unattended-Upgrade::Origins-Pattern:: "site=";\n';
@@ -69,7 +50,7 @@ describe("Debian's updates on three nodes under load", () => {
   afterAll(async () => lab.close());
 
   const publishOnAll = async (suffix: string, ...names: string[]): Promise<void> => {
-    for (const machine of three) await machine.exec(['sh', '-c', publish, suffix, ...names]);
+    for (const machine of three) await publishUpdates(machine, suffix, names);
   };
 
   const expectUpdated = async (suffix: string): Promise<void> => {

@@ -16,6 +16,7 @@ it('each interval gets a figure, and they outlast a restart', async () => {
     signal: stop.signal,
     questions: { ask: async () => ({ ok: false, error: 'it is off' }) as const },
     view: () => lonelyView(),
+    report: () => undefined,
   };
   const running = new Monitor(parts).run();
   await clock.advance(3_600_000);

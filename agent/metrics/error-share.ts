@@ -1,0 +1,33 @@
+import { type HistoryReport, historyRanges } from '../../coordinator/protocol/history.ts';
+import type { Details } from '../../roles/model/facts.ts';
+
+/** The entry of `facts.details.node` of a balancer that answers with many errors: at least this percentage. */
+export const errorsDetail = 'errors';
+
+/** How long a balancer looks back. */
+export const errorMinutes = 5;
+
+const { stepSeconds } = historyRanges.hour;
+const intervals = (errorMinutes * 60) / stepSeconds;
+
+/** Only a few values, because each change of the facts goes to all nodes. Below the first one, nothing is reported. */
+const percentSteps = [5, 20, 50, 90];
+
+/** On a site with few visitors, a crawler that finds one broken page would be enough otherwise. */
+const leastErrors = 20;
+
+/**
+ * What a balancer publishes about the figures of its last hour. Errors count only if most intervals have some: a failover
+ * causes many, but they end by themselves.
+ */
+export function errorDetails(series: HistoryReport['series']): Details {
+  const counts = (name: string): readonly number[] =>
+    (series[name] ?? []).slice(-intervals).map((perSecond) => (perSecond ?? 0) * stepSeconds);
+  const total = (name: string): number => counts(name).reduce((sum, count) => sum + count, 0);
+  const isLasting = counts('errorsPerSecond').filter((count) => count > 0).length > intervals / 2;
+  const errors = total('errorsPerSecond');
+  const percent = percentSteps.findLast((step) => 100 * errors >= step * total('requestsPerSecond'));
+  return isLasting && errors >= leastErrors && percent !== undefined
+    ? { [errorsDetail]: String(percent) }
+    : {};
+}
