@@ -24,6 +24,7 @@ import { ReleaseLoop } from './apps/release-loop.ts';
 import { keepSessionCopies } from './apps/session-copies.ts';
 import { watchVisits } from './apps/watch-visits.ts';
 import { startFencing } from './database/fencing.ts';
+import { keepReplicating } from './database/keep-replicating.ts';
 import { startReplicationHeartbeat } from './database/replication-heartbeat.ts';
 import { freeStuckWrites } from './database/stuck-writes.ts';
 import { followView } from './follow-view.ts';
@@ -159,6 +160,7 @@ async function runParts(input: AgentInput): Promise<void> {
           createClient({ socketPath, signal: gone, headers: { [deployKeyHeader]: key } }),
       }),
     'the roles': () => loops.ended(),
+    'the replication': () => keepReplicating({ ...host, ...parts, sql: systemSql }),
     'the heartbeat of the database': () =>
       startReplicationHeartbeat({
         ...host,

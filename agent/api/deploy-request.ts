@@ -61,7 +61,7 @@ export async function answerDeploy(
     });
     const { pathname, searchParams } = new URL(request.url ?? '', 'https://deploy');
     const verb = verbs[`${request.method ?? ''} ${pathname}`];
-    if (verb === undefined) throw unknownPath(pathname);
+    if (verb === undefined) throw unknownPath(`${request.method ?? ''} ${pathname}`);
     const query = queryOf(Object.fromEntries([...searchParams].map(([name, value]) => [name, [value]])));
     const context: DeployContext = {
       out,

@@ -10,7 +10,23 @@ const latestRequests = 200;
  * An error that ended a page: the message, the release, and the place in it. The path to the release is left out, because
  * the example has to be short. Apache writes a line break as `\n`.
  */
-const fatalError = /^error: .*(PHP (?:Fatal|Parse) error: .*?)\/\S*\/releases\/(r\d+)\/(.*?)(?:\\n|$)/;
+const fatalError = /^(PHP (?:Fatal|Parse) error: .*?)\/\S*\/releases\/(r\d+)\/(.*?)(?:\\n|$)/;
+
+/** How Apache begins a line with messages of PHP. */
+const fromPhp = /^error: (?:\[[^\]]*\] )+AH01071: /;
+
+/** The time for `fatalError` grows with the square of the length. */
+const longestMessage = 1_000;
+
+/** Each visitor can get these from Apache, with an unknown method or version of HTTP. */
+const visitorsFaults = new Set(['501', '505']);
+
+/** The part of a line that begins with a fatal error, or nothing. A visitor chooses the referer at its end. */
+function fatalPart(line: string): string {
+  const [said = ''] = fromPhp.test(line) ? line.split(', referer: ', 1) : [];
+  const at = said.search(/PHP (?:Fatal|Parse) error: /);
+  return at < 0 ? '' : said.slice(at, at + longestMessage);
+}
 
 /** What is counted for one release. */
 interface Count {
@@ -35,12 +51,12 @@ export class VisitCounter {
       count.requests += 1;
       count.times.push(Number(microseconds) / 1_000);
       if (count.times.length > latestRequests) count.times.shift();
-      if (Number(status) < 500) return;
+      if (Number(status) < 500 || visitorsFaults.has(String(status))) return;
       count.failed += 1;
       if (count.fatal === 0) count.example = `${request} answers ${String(status)}`;
       return;
     }
-    const [, message = '', release, place = ''] = fatalError.exec(line) ?? [];
+    const [, message = '', release, place = ''] = fatalError.exec(fatalPart(line)) ?? [];
     if (release === undefined) return;
     const count = this.#of(release);
     count.fatal += 1;

@@ -24,7 +24,7 @@ export class HtaccessFiles {
     this.#texts.set(parentOf(path) ?? '', directives);
   }
 
-  /** The files that apply to pages. `root`: the public folder. `links`: path to target. */
+  /** The files that apply to pages. `root`: the public folder. `links`: path to target. Throws `archive-refused`. */
   in(root: string, links: ReadonlyMap<string, string>): readonly Htaccess[] {
     const start = root === '.' ? '' : root;
     const follow = linkFollower(links, []);
@@ -33,14 +33,19 @@ export class HtaccessFiles {
       const target = isWithin(link, [start]) ? follow(link) : 'outside';
       if (typeof target === 'object') ways.set(link, target.path);
     }
-    return [...this.#texts].flatMap(([folder, text]) =>
-      [...ways]
-        .filter(([, target]) => isWithin(folder, [target]))
-        .map(([way, target]) => ({
-          folder: joined(below(way, start), below(folder, target)),
-          text,
-        })),
-    );
+    const files: Htaccess[] = [];
+    let bytes = 0;
+    for (const [place, text] of this.#texts) {
+      for (const [way, target] of ways) {
+        if (!isWithin(place, [target])) continue;
+        const folder = joined(below(way, start), below(place, target));
+        // Each link to a folder repeats its files.
+        bytes += Buffer.byteLength(folder + text);
+        if (bytes > 2 * mostTextBytes) throw tooLong();
+        files.push({ folder, text });
+      }
+    }
+    return files;
   }
 }
 

@@ -6,7 +6,7 @@ import type { DecisionSource } from '../../coordinator/store/source.ts';
 import { MusterError } from '../../roles/model/errors.ts';
 import type { View } from '../../roles/model/view.ts';
 import type { BackupsHandle } from '../api/agent-handle.ts';
-import { dumpRestored } from '../host/restored-server.ts';
+import { dumpRestored } from '../host/restored-database.ts';
 import { systemSql } from '../host/sql.ts';
 import type { Backups } from './backups.ts';
 import { beginLoad } from './replace.ts';

@@ -15,12 +15,14 @@ import type { Random } from '../../roles/model/ports.ts';
 import { jsonOf } from '../../roles/model/text.ts';
 import { nameOf, type View } from '../../roles/model/view.ts';
 import { listCopies, openRepository, type Repository, runRestic } from '../host/restic.ts';
+import { findRestored } from '../host/restored-database.ts';
 import {
   checkRestored,
   dropRestored,
-  hasRestored,
+  markRestored,
   oldestLog,
   restoredAgeMs,
+  restoredMoment,
   restoredSocket,
 } from '../host/restored-server.ts';
 import type { Journal } from '../runtime/journal.ts';
@@ -132,7 +134,7 @@ export class Backups {
     const trouble = await this.#repository(view)
       .then((repository) => this.#list(repository))
       .then(() => undefined, reasonOf);
-    const [task, check] = [this.#task.last(), this.#check.last()];
+    const [task, check, restored] = [this.#task.last(), this.#check.last(), await restoredMoment()];
     return {
       schemaVersion,
       node: nameOf(view, view.self),
@@ -142,6 +144,7 @@ export class Backups {
       ...(trouble === undefined ? {} : { trouble }),
       ...(task === undefined ? {} : { task }),
       ...(check === undefined ? {} : { check }),
+      ...(restored === undefined ? {} : { restored }),
     };
   }
 
@@ -254,11 +257,15 @@ export class Backups {
 
   async #restore(repository: Repository, database: string, to: Date): Promise<string> {
     const { signal } = this.#parts;
-    const reached = (await this.#restoreAll(repository, to)).toISOString();
-    if (!(await hasRestored(database, signal))) {
+    // If this restore fails, --replace must not take an earlier one for it.
+    await dropRestored(signal);
+    const moment = await this.#restoreAll(repository, to);
+    const reached = moment.toISOString();
+    if ((await findRestored(database, signal)) === undefined) {
       await dropRestored(signal);
       throw notRestored(database, `there was no such database at ${reached}`);
     }
+    await markRestored(moment);
     const view = this.#view();
     const look = `mariadb --socket=${restoredSocket} ${database}`;
     return `${database} as of ${reached} is beside the live database; to look at it, on ${nameOf(view, view.self)}: ${look}`;

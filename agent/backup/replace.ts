@@ -2,14 +2,16 @@ import { DumpTranslator, translated } from '../../coordinator/cli/db/import/dump
 import { BackupTask } from '../../coordinator/protocol/backups.ts';
 import { reportedError } from '../../coordinator/protocol/cluster.ts';
 import type { PeerApi } from '../../coordinator/protocol/peer-client.ts';
+import { mayHaveRoutines } from '../../roles/db/settings.ts';
 import { emptyDatabase, setPasswords } from '../../roles/db/statements-databases.ts';
 import { hashesOf } from '../../roles/model/app-database.ts';
 import { MusterError } from '../../roles/model/errors.ts';
 import type { Clock, Sql } from '../../roles/model/ports.ts';
 import type { View } from '../../roles/model/view.ts';
-import { dropRestored, dumpRestored, hasRestored, loadStatements } from '../host/restored-server.ts';
+import { brokenViews, dumpRestored, findRestored, loadStatements } from '../host/restored-database.ts';
+import { dropRestored, restoredMoment } from '../host/restored-server.ts';
 import { hashOf, newPassword } from '../identity/database-password.ts';
-import type { TaskSlot } from './task-slot.ts';
+import { reasonOf, type TaskSlot } from './task-slot.ts';
 
 export interface ReplaceParts {
   readonly clock: Clock;
@@ -22,8 +24,10 @@ export interface ReplaceParts {
 
 const pollMs = 1_000;
 
-/** Dropping a large database takes minutes. */
-const dropMs = 3_600_000;
+const sqlMs = 60_000;
+
+/** The cycle of the role may remove the password before the client has signed in. Nothing is changed then. */
+const signInTries = 3;
 
 /**
  * Loads a restored database into the live server here, which is the primary. Throws `not-allowed` if one is loaded, and
@@ -41,15 +45,24 @@ export function beginLoad(
 ): void {
   const decided = databases.find(({ name, dropped }) => name === database && dropped !== true);
   if (decided === undefined) throw notCreated(database);
-  void loads.run(`the replacement of ${database}`, async () => {
+  const load = async (triesLeft: number): Promise<string> => {
     const [dump, password] = [await begun(await source()), newPassword()];
-    await sql.run(
-      [...emptyDatabase(database), ...setPasswords(database, [...hashesOf(decided), hashOf(password)])],
-      dropMs,
-    );
-    await loadStatements({ database, password }, translated(dump, new DumpTranslator()), signal);
-    return `the database ${database} was replaced`;
-  });
+    await sql.run(setPasswords(database, [...hashesOf(decided), hashOf(password)]), sqlMs);
+    try {
+      await loadStatements({ database, password }, replacing(database, dump), signal);
+      return `the database ${database} was replaced`;
+    } catch (error) {
+      if (triesLeft > 1 && reasonOf(error).includes('ERROR 1045')) return load(triesLeft - 1);
+      throw error;
+    }
+  };
+  void loads.run(`the replacement of ${database}`, () => load(signInTries));
+}
+
+async function* replacing(database: string, dump: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  // On one line, so that errors name the lines of the dump.
+  yield Buffer.from([...emptyDatabase(database), `USE \`${database}\``, ''].join('; '));
+  yield* translated(dump, new DumpTranslator());
 }
 
 /**
@@ -79,7 +92,13 @@ function notCreated(database: string): MusterError {
  */
 export async function replaceDatabase(parts: ReplaceParts, view: View, database: string): Promise<string> {
   const { signal, clock, source, loads } = parts;
-  if (!(await hasRestored(database, signal))) throw notRestored(database, 'it was not restored before');
+  const [moment, restored] = [await restoredMoment(), await findRestored(database, signal)];
+  if (moment === undefined || restored === undefined)
+    throw notRestored(database, 'it was not restored before');
+  if (restored.hasRoutines && !mayHaveRoutines(view, database)) throw withRoutines(database);
+  // A dump that fails in its middle must do so before the live database is deleted.
+  for await (const _piece of dumpRestored(database, signal)) signal.throwIfAborted();
+  const [views, begunAt] = [await brokenViews(database, signal), clock.now().toISOString().slice(0, 19)];
   const primary = view.nodes.find(({ record }) => record.id === view.database?.primary)?.record;
   if (primary === undefined) throw notRestored(database, 'there is no database primary that could take it');
   const ask = async (body?: string): Promise<BackupTask | undefined> => {
@@ -100,7 +119,16 @@ export async function replaceDatabase(parts: ReplaceParts, view: View, database:
   }
   if (task?.state !== 'done') throw new Error(task?.sentence ?? `${primary.name} has restarted`);
   await dropRestored(signal);
-  return task.sentence;
+  const without = views.length === 0 ? '' : `, without views that did not work (${views.join(', ')})`;
+  return `${database} now has the data of ${moment}${without}; to undo this: muster db restore ${database} --to ${begunAt}Z`;
+}
+
+function withRoutines(database: string): MusterError {
+  return new MusterError('not-allowed', {
+    what: `the database ${database} was not replaced`,
+    why: 'the restored one has stored functions or procedures, but db.routines does not name it',
+    next: 'muster docs applications, section "Stored functions and procedures"',
+  });
 }
 
 export function notRestored(database: string, why: string): MusterError {

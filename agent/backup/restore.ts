@@ -30,9 +30,13 @@ export async function restoreDatabases(
     const reachedMs = Math.min(to.getTime(), new Date(log.at).getTime());
     return new Date(Math.max(reachedMs, endedAt.getTime()));
   }
+  const [first] = copies.flatMap(({ kind, at }) => (kind === 'databases' ? [at] : [])).sort();
   throw new MusterError('not-found', {
     what: `there is no backup of ${to.toISOString()}`,
-    why: 'the first backup was made later, or that of this time was deleted',
-    next: 'muster backup ls',
+    why:
+      first === undefined
+        ? `${repository.target} has none`
+        : `the first one in ${repository.target} began at ${first}`,
+    next: 'choose a later time; or, for a backup at a former target, set backup.target to it first',
   });
 }

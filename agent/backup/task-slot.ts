@@ -33,7 +33,8 @@ export class TaskSlot {
         this.#last = { ...task, state: 'done', sentence };
       },
       (error: unknown) => {
-        this.#last = { ...task, state: 'failed', sentence: reasonOf(error) };
+        const advice = error instanceof MusterError ? { next: error.next } : {};
+        this.#last = { ...task, state: 'failed', sentence: reasonOf(error), ...advice };
       },
     );
   }

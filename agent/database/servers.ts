@@ -1,4 +1,4 @@
-import { schemaVersion } from '../../coordinator/protocol/cluster.ts';
+import { reportedError, schemaVersion } from '../../coordinator/protocol/cluster.ts';
 import { ServerReport, TurnRequest } from '../../coordinator/protocol/databases.ts';
 import type { PeerApi, PeerRequest } from '../../coordinator/protocol/peer-client.ts';
 import { MusterError } from '../../roles/model/errors.ts';
@@ -88,7 +88,7 @@ export class Servers {
     const patienceMs = away ? Math.min(deadlineMs, awayMs) : deadlineMs;
     const { status, body } = await peers.ask(place.record, { deadlineMs: patienceMs, ...asked });
     if (status === 200) return ServerReport.parse(JSON.parse(body));
-    throw new Error(`${name} answers ${status}`);
+    throw reportedError(body) ?? new Error(`${name} answers ${status}`);
   }
 }
 

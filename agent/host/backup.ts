@@ -187,6 +187,12 @@ export async function prepareClone(signal: AbortSignal): Promise<void> {
 export async function prepareFolder(folder: string, signal: AbortSignal): Promise<void> {
   const preparing = [...lowPriority, 'mariadb-backup', '--prepare', `--target-dir=${folder}`] as const;
   await endWell('mariadb-backup --prepare', start(preparing, signal));
+  // A replica prepares transactions ahead of their turn. They are not part of the copy's position, and no server starts with
+  // them (MDEV-36025). XA transactions of applications stay.
+  const words = ['--no-defaults', '--user=root', `--datadir=${folder}`, '--tc-heuristic-recover=ROLLBACK'];
+  const server = start(['mariadbd', ...words, '--bootstrap'], signal);
+  server.stdin?.end();
+  await endWell('mariadbd --bootstrap', server);
 }
 
 /**

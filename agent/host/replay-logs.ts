@@ -4,7 +4,7 @@ import type { RelayPlace } from '../../roles/db/relay-log.ts';
 import type { GtidPosition } from '../../roles/model/database.ts';
 import { MusterError } from '../../roles/model/errors.ts';
 import { holdsAll, missingTransactions } from '../../roles/model/gtid.ts';
-import { transactionsIn } from './replication-logs.ts';
+import { type LoggedTransaction, transactionsIn } from './replication-logs.ts';
 
 /** The transactions of some binary logs that a server must repeat: the place of the first one, and the last one. */
 interface Replay extends RelayPlace {
@@ -26,29 +26,47 @@ export async function prepareReplay(
   const [last = '', length = '0'] = (end ?? '').split(':');
   const all = (await readdir(folder)).filter((name) => /^binlog\.\d+$/.test(name)).sort();
   if (all.includes(last)) await truncate(join(folder, last), Number(length));
-  const kept: string[] = [];
-  let replay: Replay | undefined;
-  let isComplete = false;
-  for (const name of all) {
-    const file = join(folder, name);
-    if (isComplete || name > last) {
-      await rm(file);
-      continue;
-    }
-    kept.push(file);
-    for await (const { gtid, offset, seconds } of transactionsIn(file)) {
-      if (holdsAll(position, gtid)) continue;
-      isComplete = seconds >= Math.floor(to.getTime() / 1_000);
-      if (isComplete) {
-        await truncate(file, offset);
-        break;
-      }
-      if (replay === undefined && missingTransactions(position, gtid) > 1) throw gap(position, gtid);
-      replay = { file: replay?.file ?? name, offset: replay?.offset ?? offset, lastGtid: gtid };
-    }
-  }
-  await writeFile(join(folder, 'binlog.index'), kept.map((file) => `${file}\n`).join(''));
+  const written = all.filter((name) => name <= last);
+  const { replay, cut } = await scan(folder, written, position, Math.floor(to.getTime() / 1_000));
+  if (cut !== undefined) await truncate(join(folder, cut.file), cut.offset);
+  const kept = written.filter((name) => cut === undefined || name <= cut.file);
+  for (const name of all) if (!kept.includes(name)) await rm(join(folder, name));
+  await writeFile(join(folder, 'binlog.index'), kept.map((name) => `${join(folder, name)}\n`).join(''));
   return replay;
+}
+
+/**
+ * Finds the transactions to repeat, and the first one that is too late. An application chooses the time of its transactions
+ * (`SET timestamp`). So a late one counts only if no heartbeat from before the moment follows it.
+ */
+async function scan(
+  folder: string,
+  names: readonly string[],
+  position: GtidPosition,
+  toSeconds: number,
+): Promise<{ readonly replay: Replay | undefined; readonly cut: RelayPlace | undefined }> {
+  let first: (RelayPlace & { readonly gtid: string }) | undefined;
+  let cut: RelayPlace | undefined;
+  let lastGtid: string | undefined;
+  for await (const { file, offset, gtid, seconds, isInternal } of transactionsOf(folder, names)) {
+    if (holdsAll(position, gtid)) continue;
+    first ??= { file, offset, gtid };
+    if (seconds >= toSeconds) cut ??= { file, offset };
+    else if (isInternal) cut = undefined;
+    if (cut === undefined) lastGtid = gtid;
+    else if (isInternal) break;
+  }
+  if (first === undefined || lastGtid === undefined) return { replay: undefined, cut };
+  if (missingTransactions(position, first.gtid) > 1) throw gap(position, first.gtid);
+  return { replay: { file: first.file, offset: first.offset, lastGtid }, cut };
+}
+
+async function* transactionsOf(
+  folder: string,
+  names: readonly string[],
+): AsyncGenerator<LoggedTransaction & RelayPlace> {
+  for (const file of names)
+    for await (const one of transactionsIn(join(folder, file))) yield { ...one, file };
 }
 
 function gap(position: GtidPosition, next: string): MusterError {

@@ -27,7 +27,7 @@ const readBytes = databaseAt + ownDatabase.length;
 const pieceBytes = 1024 * 1024;
 
 /** A transaction in a relay log or a binary log. */
-interface LoggedTransaction {
+export interface LoggedTransaction {
   readonly gtid: string;
   /** In bytes, from the beginning of the file. */
   readonly offset: number;

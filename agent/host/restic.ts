@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { MusterError } from '../../roles/model/errors.ts';
 import { paths } from '../../roles/model/paths.ts';
 import { feed, runLong, streamOf } from './streams.ts';
 
@@ -38,10 +39,41 @@ export function runRestic(
   signal: AbortSignal,
   source?: AsyncIterable<Uint8Array>,
 ): Promise<string> {
-  const options = { signal, environment: environmentOf(repository) };
-  return source === undefined
-    ? runLong(['restic', ...words], options)
-    : feed(['restic', ...words], source, options);
+  const options = { signal, environment: environmentOf(repository), isHarmless: lacksOnlyLostFiles };
+  const running =
+    source === undefined
+      ? runLong(['restic', ...words], options)
+      : feed(['restic', ...words], source, options);
+  return running.catch((error: unknown) => {
+    throw withAdvice(error, repository);
+  });
+}
+
+/** Whether a copy is complete, except for files that were deleted meanwhile, and paths that Linux cannot open. */
+export function lacksOnlyLostFiles(errors: string): boolean {
+  const lines = errors.split('\n').filter((line) => line.trim() !== '');
+  return (
+    lines.length > 1 &&
+    lines.at(-1) === 'Warning: at least one source file could not be read' &&
+    lines.slice(0, -1).every((line) => /(no such file or directory|file name too long)$/.test(line))
+  );
+}
+
+function withAdvice(error: unknown, { target }: Repository): unknown {
+  if (!(error instanceof MusterError)) return error;
+  const advice = [
+    [/"ssh": executable file not found/, 'on each voter: apt-get install openssh-client'],
+    [/wrong password/, 'use the password that muster backup key printed'],
+    [
+      /sftp session|ssh command/,
+      `on each voter, this must work without a question: ssh ${target.split(':')[1] ?? ''}`,
+    ],
+    [/unable to open|create repository/, `check the target ${target}, and its credentials`],
+  ] as const;
+  const [, next] = advice.find(([cause]) => cause.test(error.why)) ?? [];
+  return next === undefined
+    ? error
+    : new MusterError(error.code, { what: error.message, why: error.why, next });
 }
 
 /** The content of one file in a copy, as a stream. */
@@ -63,9 +95,9 @@ export async function listCopies(repository: Repository, signal: AbortSignal): P
 /** Creates the repository if there is none. Throws `command-failed`. */
 export async function openRepository(repository: Repository, signal: AbortSignal): Promise<void> {
   await listCopies(repository, signal).catch(async (error: unknown) => {
-    // restic refuses this if there is a repository. Then the first error is the real one.
-    await runRestic(repository, ['init'], signal).catch(() => {
-      throw error;
+    await runRestic(repository, ['init'], signal).catch((refusal: unknown) => {
+      // If there is a repository, the first error is the real one.
+      throw refusal instanceof MusterError && !refusal.why.includes('already') ? refusal : error;
     });
   });
 }

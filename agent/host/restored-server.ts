@@ -1,7 +1,7 @@
-import { chmod, readdir, rename, rm, stat } from 'node:fs/promises';
+import { chmod, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { applyFrom } from '../../roles/db/relay-log.ts';
-import { dataDirectory, sqlSocket } from '../../roles/db/service.ts';
+import { dataDirectory } from '../../roles/db/service.ts';
 import { MusterError } from '../../roles/model/errors.ts';
 import { paths } from '../../roles/model/paths.ts';
 import {
@@ -16,10 +16,11 @@ import {
 import { startLogged } from './commands.ts';
 import { requireCopySpace } from './copy-space.ts';
 import { programOptions } from './environment.ts';
+import { ifThere } from './refusal.ts';
 import { removeTree } from './remove-tree.ts';
 import { prepareReplay } from './replay-logs.ts';
 import { prepareLog } from './services/service-log.ts';
-import { background, feed, runLong, streamOf } from './streams.ts';
+import { background, runLong } from './streams.ts';
 
 /** Beside the live data, because a database often has a disk of its own. */
 export const restoreFolder = join(dataDirectory, '.muster-restore');
@@ -28,16 +29,17 @@ export const restoredLogs = join(restoreFolder, 'logs');
 export const restoredSocket = join(restoreFolder, 'server.sock');
 const relayFolder = join(restoredLogs, dataDirectory);
 const data = join(restoreFolder, 'data');
+const momentFile = join(restoreFolder, 'moment');
 const serverLog = `${paths.log}/restored-database.log`;
 
 /** MariaDB's programs read no configuration, because that of this machine belongs to the live server. */
-const client = ['--no-defaults', `--socket=${restoredSocket}`];
+export const client = ['--no-defaults', `--socket=${restoredSocket}`];
 
 /** mariadb-admin waits some seconds between two tries. A server that cannot start ends earlier. */
 const startTries = 60;
 
 /** MariaDB accepts no larger row. */
-const largestPacket = '--max-allowed-packet=1G';
+export const largestPacket = '--max-allowed-packet=1G';
 
 /** A replica skips transactions with its own number. No node has this one: see roles/db/server-id.ts. */
 const serverId = 4_096;
@@ -129,42 +131,26 @@ function notApplied(status: string): MusterError {
   });
 }
 
-/** Reads every table and index of the restored copy. Throws `command-failed` for a damaged one. */
+/** Reads every table and index of the restored copy. Throws `command-failed`, which names the damaged tables. */
 export async function checkRestored(signal: AbortSignal): Promise<void> {
   const printed = await runLong(['mariadb-check', ...client, '--all-databases', '--silent'], { signal });
-  const damage = printed.split('\n').find((line) => /^(error|warning)/i.test(line.trim()));
-  if (damage === undefined) return;
+  const damaged = [...printed.matchAll(/^(\S+\..*)\n(?:note.*\n)*(?:error|warning)\s*: (.*)/gim)];
+  if (!/^\s*(error|warning)/im.test(printed)) return;
   throw new MusterError('command-failed', {
-    what: 'the restored databases are damaged',
-    why: damage.trim(),
-    next: 'muster backup now; muster backup verify',
+    what: `restored tables are damaged (${damaged.map(([, table]) => table).join(', ')})`,
+    why: damaged[0]?.[2] ?? printed.trim(),
+    next: 'muster db shell, and CHECK TABLE for each of them; then muster backup now; muster backup verify',
   });
 }
 
-/** One database of the restored copy as SQL statements. */
-export function dumpRestored(database: string, signal: AbortSignal): AsyncIterable<Uint8Array> {
-  const whole = ['--single-transaction', '--routines', '--triggers', '--events', '--hex-blob', largestPacket];
-  const words = [...client, ...whole, '--databases', '--', database];
-  return streamOf(['mariadb-dump', ...words], { signal });
+/** Notes that the restored copy is complete, and has the data of this moment. */
+export async function markRestored(moment: Date): Promise<void> {
+  await writeFile(momentFile, moment.toISOString());
 }
 
-/** Whether the restored copy has a database of this name. False if there is no copy. */
-export async function hasRestored(database: string, signal: AbortSignal): Promise<boolean> {
-  const listed = await runLong(['mariadb', ...client, '-N', '-e', 'SHOW DATABASES'], { signal }).catch(
-    () => '',
-  );
-  return listed.split('\n').includes(database);
-}
-
-/** Runs SQL statements in a database of the live server here, with the account of this database. */
-export async function loadStatements(
-  { database, password }: { readonly database: string; readonly password: string },
-  source: AsyncIterable<Uint8Array>,
-  signal: AbortSignal,
-): Promise<void> {
-  const account = ['--no-defaults', `--socket=${sqlSocket}`, `--user=${database}`, `--database=${database}`];
-  const words = [...account, '--binary-mode', '--local-infile=0', largestPacket];
-  await feed(['mariadb', ...words], source, { signal, environment: { MYSQL_PWD: password } });
+/** The moment of the restored copy, in ISO 8601. Undefined if there is none, or if its restore has not ended well. */
+export function restoredMoment(): Promise<string | undefined> {
+  return ifThere(() => readFile(momentFile, 'utf8'));
 }
 
 /**

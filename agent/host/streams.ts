@@ -12,6 +12,8 @@ type Source = AsyncIterable<Uint8Array>;
 interface StreamOptions {
   readonly signal: AbortSignal;
   readonly environment?: Readonly<Record<string, string>>;
+  /** Whether these error messages of a program that has failed do no harm. */
+  readonly isHarmless?: (errors: string) => boolean;
 }
 
 /**
@@ -52,7 +54,8 @@ export async function feed(argv: Argv, source: Source, options: StreamOptions): 
   // If the program ends early, its own message says why.
   await pipeline(Readable.from(whole()), program.stdin).catch(() => undefined);
   const result = await program;
-  if (fault !== undefined) throw fault;
+  // Otherwise the program has ended first, and the fault is only the broken pipe.
+  if (fault !== undefined && result.isTerminated) throw fault;
   if (result.failed) throw failed(argv, result.stderr, howEnded(result));
   return result.stdout;
 }
@@ -60,7 +63,8 @@ export async function feed(argv: Argv, source: Source, options: StreamOptions): 
 /** Runs a program without a time limit. Returns what it prints. Throws `command-failed`. */
 export async function runLong(argv: Argv, options: StreamOptions): Promise<string> {
   const result = await execa(...inBackground(argv), { ...optionsOf(options), stdin: 'ignore' });
-  if (result.failed) throw failed(argv, result.stderr, howEnded(result));
+  if (result.failed && options.isHarmless?.(result.stderr) !== true)
+    throw failed(argv, result.stderr, howEnded(result));
   return result.stdout;
 }
 
@@ -79,7 +83,8 @@ export async function* streamOf(argv: Argv, options: StreamOptions): AsyncGenera
 
 function failed([program, verb = '']: Argv, errors: string, ending: string): MusterError {
   const lines = errors.split('\n').map((line) => line.trim());
-  const why = lines.find((line) => /^(Fatal|ERROR)/.test(line)) ?? lines.findLast((line) => line !== '');
+  const why =
+    lines.find((line) => /^(Fatal|ERROR|error:)/.test(line)) ?? lines.findLast((line) => line !== '');
   return new MusterError('command-failed', {
     what: `${program} ${verb} failed`,
     why: why ?? ending,

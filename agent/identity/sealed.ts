@@ -98,6 +98,6 @@ function notForMe(sealed: Sealed, self: NodeId, { name }: SealedFor): MusterErro
   return new MusterError('not-allowed', {
     what: `the secret ${name} is not for this node (${self})`,
     why: `it is encrypted for ${Object.keys(sealed).join(', ') || 'no node'}`,
-    next: 'run the command on one of these nodes; muster node ls shows their names',
+    next: `run the command on that node; for its name: muster node show ${Object.keys(sealed)[0] ?? 'ID'}`,
   });
 }

@@ -22,7 +22,9 @@ export function secondsFrom(most: number): (text: string) => number {
     const [, count, unit = 's'] = /^(\d{1,6})([smhd])$|^0$/.exec(text) ?? [];
     const seconds = text === '0' ? 0 : Number(count) * (secondsIn[unit] ?? Number.NaN);
     if (seconds <= most) return seconds;
-    throw new InvalidArgumentError(`It must be a time of at most ${limit}, as in 30s, 5m, 1h or 1d.`);
+    throw new InvalidArgumentError(
+      `It must be a time of at most ${limit}: a number and s, m, h or d, as in 30s.`,
+    );
   };
 }
 

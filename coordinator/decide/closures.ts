@@ -28,7 +28,7 @@ export function changeClosure(
   if (isPause && closure !== undefined && closure.until === undefined) {
     throw refused(
       `${name} is stopped`,
-      'only a running application can be paused',
+      'only a running application can be paused or resumed',
       `muster app start ${name}`,
     );
   }

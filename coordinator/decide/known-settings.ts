@@ -1,5 +1,5 @@
 import { backupMark } from '../../roles/model/backup.ts';
-import { durabilityMark, timeZoneMark } from '../../roles/model/database.ts';
+import { durabilityMark, routinesMark, timeZoneMark } from '../../roles/model/database.ts';
 import { MusterError } from '../../roles/model/errors.ts';
 import { storageMoveMark } from '../../roles/model/external-storage.ts';
 import { hasMark } from '../../roles/model/facts.ts';
@@ -15,6 +15,7 @@ const laterSettings = [
   { path: ['balancer', 'requestsPerMinute'], mark: rateMark },
   { path: ['balancer', 'trusted'], mark: trustedMark },
   { path: ['db', 'durability'], mark: durabilityMark },
+  { path: ['db', 'routines'], mark: routinesMark },
   { path: ['db', 'timeZone'], mark: timeZoneMark },
   { path: ['storage', 'next'], mark: storageMoveMark },
   { path: ['storage', 'external', 'moving'], mark: storageMoveMark },

@@ -11,6 +11,7 @@ import { ifUnchanged } from '../store/compare-and-swap.ts';
 import { keyOf } from '../store/keys.ts';
 import { applicationNamed } from './app-commands.ts';
 import type { Change } from './change.ts';
+import { deployKeysOf } from './deploy-keys.ts';
 
 /** The data, the log of the primary that has all of it once more, and what a replica has received of that. */
 const copies = 3;
@@ -102,13 +103,17 @@ function requireSpace(view: View, databaseBytes: number): void {
 
 /** Removes a preview with its database. The web nodes delete its files. */
 export function removePreview(snapshot: Snapshot, name: string, why = 'it was removed'): Change {
-  const database = decode(snapshot).databases.find((one) => one.name === name);
+  const known = decode(snapshot);
+  const database = known.databases.find((one) => one.name === name);
   const put = database === undefined ? {} : encode({ databases: [{ ...database, dropped: true }] });
   const remove = [
     keyOf('previews', name),
     keyOf('applications', name),
     keyOf('rollouts', name),
     keyOf('secrets', environmentSecret(name)),
+    // A preview of another application may get the same name.
+    ...deployKeysOf(known, name).map(({ id }) => keyOf('deployKeys', id)),
+    ...(name in known.closures ? [keyOf('closures', name)] : []),
   ];
   return {
     id: 'app.preview-ended',

@@ -32,6 +32,8 @@ export const BackupTask = z.strictObject({
   startedAt: z.iso.datetime(),
   state: z.enum(['running', 'done', 'failed']),
   sentence: z.string(),
+  /** For a task that has failed: what the operator can do. */
+  next: z.string().exactOptional(),
 });
 export type BackupTask = z.infer<typeof BackupTask>;
 
@@ -50,6 +52,8 @@ export const BackupsReport = z.strictObject({
   task: BackupTask.exactOptional(),
   /** The last check of a backup. */
   check: BackupTask.exactOptional(),
+  /** The moment of the databases that are restored beside the live ones. */
+  restored: z.iso.datetime().exactOptional(),
 });
 export type BackupsReport = z.infer<typeof BackupsReport>;
 

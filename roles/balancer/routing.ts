@@ -24,6 +24,8 @@ export const normalizeHost = [
   '  http-request set-header Host [%[dst]] if !has_host { dst -m sub : }',
   '  http-request set-header Host %[dst] if !has_host',
   '  http-request set-header Host %[req.hdr(host),host_only,rtrim(.)]',
+  // Apache would ignore a second port, but the rules for this host would not match.
+  '  http-request deny deny_status 400 if { req.hdr(host) -m reg ^[^[].*: }',
 ];
 
 /**

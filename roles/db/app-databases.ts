@@ -3,8 +3,17 @@ import { databaseRevision, hashesOf, type NamedDatabase } from '../model/app-dat
 import type { Observed, Question } from '../model/observed.ts';
 import type { SqlStep } from '../model/step.ts';
 import type { View } from '../model/view.ts';
+import { DbSettings, mayHaveRoutines } from './settings.ts';
+import { accountConnections } from './sizing.ts';
 import { sqlStep } from './sql-step.ts';
-import { createDatabase, dropDatabase, grantDatabase, setPasswords } from './statements-databases.ts';
+import {
+  allowRoutines,
+  createDatabase,
+  dropDatabase,
+  grantDatabase,
+  limitConnections,
+  setPasswords,
+} from './statements-databases.ts';
 
 /**
  * The databases, the accounts that sign in over the network, and their rights. The steps are planned from these
@@ -14,18 +23,26 @@ const statement = [
   "SELECT 'database' AS kind, SCHEMA_NAME AS name, '' AS detail FROM information_schema.SCHEMATA",
   "UNION ALL SELECT 'account', User, Priv FROM mysql.global_priv WHERE Host = '%'",
   "UNION ALL SELECT 'grant', User, Db FROM mysql.db WHERE Host = '%' AND Create_priv = 'Y'",
+  "UNION ALL SELECT 'routines', User, Db FROM mysql.db WHERE Host = '%' AND Create_routine_priv = 'Y'",
 ].join(' ');
 
 export const databasesQuestion: Question = { kind: 'sql', statement };
 
 const Rows = z.array(
-  z.object({ kind: z.enum(['database', 'account', 'grant']), name: z.string(), detail: z.string() }),
+  z.object({
+    kind: z.enum(['database', 'account', 'grant', 'routines']),
+    name: z.string(),
+    detail: z.string(),
+  }),
 );
 type Rows = z.infer<typeof Rows>;
 
 /** The parts of an account that muster compares: the first way to sign in and the alternatives. */
 const Password = z.object({ authentication_string: z.string().optional() });
-const Account = Password.extend({ auth_or: z.array(Password).optional() });
+const Account = Password.extend({
+  auth_or: z.array(Password).optional(),
+  max_user_connections: z.int().optional(),
+});
 
 /**
  * Creates on the primary what was decided: each database and its account. The account has no access to other
@@ -36,7 +53,7 @@ export function databaseSteps(view: View, observed: Observed): SqlStep[] {
   if (rows === undefined) return [];
   const step = sqlStep(view.database?.epoch ?? 0);
   return (view.databases ?? []).flatMap((database) => {
-    const statements = statementsFor(database, rows);
+    const statements = statementsFor(view, database, rows);
     if (statements.length === 0) return [];
     const { name } = database;
     return database.dropped === true
@@ -56,11 +73,11 @@ export function databaseSteps(view: View, observed: Observed): SqlStep[] {
 export function databasesInForce(view: View, observed: Observed): readonly string[] {
   const rows = rowsOf(observed);
   if (rows === undefined || view.database?.primary !== view.self) return [];
-  const done = (view.databases ?? []).filter((database) => statementsFor(database, rows).length === 0);
+  const done = (view.databases ?? []).filter((database) => statementsFor(view, database, rows).length === 0);
   return done.map(databaseRevision);
 }
 
-function statementsFor(database: NamedDatabase, rows: Rows): readonly string[] {
+function statementsFor(view: View, database: NamedDatabase, rows: Rows): readonly string[] {
   const { name } = database;
   const found = (kind: Rows[number]['kind'], detail?: string): Rows[number] | undefined =>
     rows.find((row) => row.kind === kind && row.name === name && (detail ?? row.detail) === row.detail);
@@ -69,17 +86,22 @@ function statementsFor(database: NamedDatabase, rows: Rows): readonly string[] {
     return schema === undefined && account === undefined ? [] : dropDatabase(name);
   }
   const hashes = hashesOf(database);
+  const present = account === undefined ? undefined : Account.safeParse(JSON.parse(account.detail)).data;
+  const connections = accountConnections(view, DbSettings.parse(view.settings['db'] ?? {}));
+  const isGranted = found('grant', name) !== undefined;
+  // The grant of all rights includes this one.
+  const hasRoutines = !isGranted || found('routines', name) !== undefined;
+  const routines = mayHaveRoutines(view, name);
   return [
     ...(schema === undefined ? [createDatabase(name)] : []),
-    ...(account !== undefined && hashesIn(account.detail).join() === hashes.join()
-      ? []
-      : setPasswords(name, hashes)),
-    ...(found('grant', name) === undefined ? [grantDatabase(name)] : []),
+    ...(hashesIn(present).join() === hashes.join() ? [] : setPasswords(name, hashes)),
+    ...(isGranted ? [] : [grantDatabase(name)]),
+    ...(hasRoutines === routines ? [] : [allowRoutines(name, routines)]),
+    ...(present?.max_user_connections === connections ? [] : [limitConnections(name, connections)]),
   ];
 }
 
-function hashesIn(priv: string): readonly string[] {
-  const account = Account.safeParse(JSON.parse(priv)).data;
+function hashesIn(account: z.infer<typeof Account> | undefined): readonly string[] {
   const ways = account === undefined ? [] : [account, ...(account.auth_or ?? [])];
   return ways.flatMap(({ authentication_string: hash }) => (hash === undefined ? [] : [hash]));
 }

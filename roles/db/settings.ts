@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { DatabaseName } from '../model/app-database.ts';
 import { spreadSetting } from '../model/spread.ts';
 import type { View } from '../model/view.ts';
 
@@ -31,6 +32,13 @@ export const DbSettings = z.strictObject({
     .describe(
       'How long a server keeps its binary logs, if the disk has space. A replica that was down for longer gets a new copy of the data.',
     ),
+  /** Absent until the operator sets it, because former versions of muster refuse this key: see `routinesMark`. */
+  routines: z
+    .array(DatabaseName)
+    .exactOptional()
+    .describe(
+      'The databases that may create stored functions and procedures. With them, an application can read and change all other databases, so name only those that you trust.',
+    ),
   /** Absent until the operator sets it, because former versions of muster refuse this key: see `durabilityMark`. */
   durability: z
     .enum(['available', 'strict'])
@@ -54,4 +62,16 @@ export type DbSettings = z.infer<typeof DbSettings>;
 /** Whether writes must wait while no replica acknowledges them. */
 export function isStrict({ settings }: Pick<View, 'settings'>): boolean {
   return DbSettings.parse(settings['db'] ?? {}).durability === 'strict';
+}
+
+/**
+ * Whether the account of a database may create stored routines. MariaDB runs a function with SQL SECURITY INVOKER whenever it
+ * opens a view that uses it: with all rights on a replica, and as root when muster lists tables.
+ */
+export function mayHaveRoutines(
+  { settings, previews }: Pick<View, 'settings' | 'previews'>,
+  database: string,
+): boolean {
+  const { routines = [] } = DbSettings.parse(settings['db'] ?? {});
+  return routines.includes(previews?.[database]?.of ?? database);
 }

@@ -57,3 +57,9 @@ export function connectionsOf(view: View, settings: DbSettings): number {
   const whole = Math.ceil(wanted / connectionsPiece) * connectionsPiece;
   return Math.min(mostConnections, Math.max(fewestConnections, whole));
 }
+
+/** The connections of one application. If it leaks them, some remain for the others and for the replicas. */
+export function accountConnections(view: View, settings: DbSettings): number {
+  const all = connectionsOf(view, settings);
+  return all - Math.min(spareConnections, Math.floor(all / 3));
+}

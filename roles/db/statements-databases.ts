@@ -29,6 +29,17 @@ export function grantDatabase(name: DatabaseName): string {
   return `GRANT ALL PRIVILEGES ON \`${DatabaseName.parse(name)}\`.* TO ${accountOf(name)}`;
 }
 
+/** See `mayHaveRoutines`. Routines that exist can still be called. */
+export function allowRoutines(name: DatabaseName, isAllowed: boolean): string {
+  const right = `CREATE ROUTINE ON \`${DatabaseName.parse(name)}\`.*`;
+  return isAllowed ? `GRANT ${right} TO ${accountOf(name)}` : `REVOKE ${right} FROM ${accountOf(name)}`;
+}
+
+/** Limits the connections of the account on each server. */
+export function limitConnections(name: DatabaseName, count: number): string {
+  return `ALTER USER ${accountOf(name)} WITH MAX_USER_CONNECTIONS ${String(count)}`;
+}
+
 /** The account is dropped first, so that it cannot create the database again in between. */
 export function dropDatabase(name: DatabaseName): readonly string[] {
   return [

@@ -94,6 +94,16 @@ const endSessions = [
   'DO KILL one.id; END FOR; END',
 ].join(' ');
 
+/**
+ * Lists the sessions of applications that may keep a replica from applying writes: those with row locks, and all of them while
+ * the replica waits for a table. The server does not say which session has the lock of a table.
+ */
+export const blockingSessions = [
+  `SELECT id FROM ${applicationSessions} AND user <> 'unauthenticated user' AND (`,
+  'id IN (SELECT trx_mysql_thread_id FROM information_schema.INNODB_TRX WHERE trx_rows_locked > 0) OR EXISTS (',
+  "SELECT 1 FROM information_schema.PROCESSLIST WHERE user = 'system user' AND state LIKE 'Waiting for table %lock'))",
+].join(' ');
+
 /** Closing waits this many seconds for running statements. If they do not end, the move is given up. */
 const closeWaitSeconds = 3;
 

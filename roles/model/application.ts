@@ -9,7 +9,10 @@ import { quotable } from './secret.ts';
 /** The name of an application, used for people, files and secrets. It is short enough for `facts.details`. */
 export const ApplicationName = z
   .string()
-  .regex(/^[a-z][a-z0-9-]{0,18}[a-z0-9]$/, 'an application name is 2-20 characters of a-z, 0-9 and -')
+  .regex(/^[a-z][a-z0-9-]{0,18}[a-z0-9]$/, {
+    error: 'an application name is 2-20 characters of a-z, 0-9 and -',
+    abort: true,
+  })
   .refine((name) => DatabaseName.safeParse(name).success, {
     error:
       'this name is reserved: the application needs a database with its name, and MariaDB or muster already uses that name',

@@ -36,6 +36,9 @@ export const failoverMark = { name: 'failover', value: 'lossless' } as const;
  */
 export const timeZoneMark = { name: 'timezone', value: 'setting' } as const;
 
+/** The same for the setting `db.routines`. */
+export const routinesMark = { name: 'routines', value: 'setting' } as const;
+
 /** The same for the setting `db.durability`. */
 export const durabilityMark = { name: 'durability', value: 'setting' } as const;
 

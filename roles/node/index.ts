@@ -4,7 +4,7 @@ import { backupMark } from '../model/backup.ts';
 import { cachesLetIn } from '../model/cache-callers.ts';
 import { closureMark } from '../model/closure.ts';
 import { commandMark } from '../model/command.ts';
-import { durabilityMark, failoverMark, timeZoneMark } from '../model/database.ts';
+import { durabilityMark, failoverMark, routinesMark, timeZoneMark } from '../model/database.ts';
 import { storageMoveMark } from '../model/external-storage.ts';
 import { fingerprint } from '../model/fingerprint.ts';
 import { htaccessMark } from '../model/htaccess.ts';
@@ -70,6 +70,7 @@ export const node: Role<NodeSettings> = {
         storageMoveMark,
         testPageMark,
         timeZoneMark,
+        routinesMark,
         trustedMark,
         witnessMark,
       ].map(({ name, value }) => [name, value]),

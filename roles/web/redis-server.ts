@@ -74,8 +74,9 @@ export function redisFiles(view: View, observed: Observed): readonly FileSpec[] 
     const config: FileSpec = {
       path: configPath(name),
       content,
-      mode: 0o400,
-      owner: `${account.user}:${account.group}`,
+      // The agent reads this file, so the application must not be able to change it.
+      mode: 0o440,
+      owner: `root:${account.group}`,
       unit,
       reloadKey: withoutRevisions(content),
     };

@@ -12,6 +12,9 @@ final class SessionHandler implements \SessionHandlerInterface, \SessionUpdateTi
     /** memcached's limit of 8 MiB for an item includes its name and some numbers. */
     private const LARGEST_BYTES = 8 * 1024 * 1024 - 1024;
 
+    /** The content of a session that has ended. PHP never writes it. */
+    private const ENDED = "\0";
+
     /** The name of the open session in memcached. */
     private string $key = '';
     /** @var array<string, string> the states of the locks that this request holds, by server */
@@ -54,7 +57,7 @@ final class SessionHandler implements \SessionHandlerInterface, \SessionUpdateTi
             return false;
         }
         $this->copies = array_map(fn (array $copy) => $copy['c'], $copies);
-        return $data ?? $this->former($id);
+        return $data === self::ENDED ? '' : $data ?? $this->former($id);
     }
 
     public function write(string $id, string $data): bool
@@ -91,18 +94,19 @@ final class SessionHandler implements \SessionHandlerInterface, \SessionUpdateTi
         return $this->write($id, $data);
     }
 
-    /** An ended session is stored as an empty one. So an old copy does not bring it back. */
+    /** An ended session stays stored. So an old copy does not bring it back. */
     public function destroy(string $id): bool
     {
-        return $this->write($id, '');
+        return $this->write($id, self::ENDED);
     }
 
     public function validateId(string $id): bool
     {
         $key = $this->keyOf($id);
         $data = $this->newest($key, $this->pool->copies($key))[1];
+        if ($data !== null) return $data !== self::ENDED;
         // PHP would replace the id of a visitor whose session cannot be read now.
-        return ($data === null && $this->pool->isDown()) || ($data ?? $this->former($id)) !== '';
+        return $this->pool->isDown() || $this->former($id) !== '';
     }
 
     public function close(): bool

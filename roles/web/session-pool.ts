@@ -191,7 +191,7 @@ final class CachePool
      */
     public function storing(string $key, string $value, int $version, int $seconds, ?string $state): string
     {
-        $time = $seconds > self::LONGEST_TIME_SECONDS ? time() + $seconds : $seconds;
+        $time = $seconds > self::LONGEST_TIME_SECONDS ? min(time() + $seconds, 2 ** 31 - 1) : $seconds;
         $condition = $state === null ? 'ME' : "C$state";
         return "ms $key " . strlen($value) . " F$version T$time c $condition\r\n$value";
     }

@@ -11,6 +11,7 @@ import { sessionStoresOf } from '../model/session-stores.ts';
 import type { FileSpec } from '../model/step.ts';
 import { lines, ownedBy } from '../model/text.ts';
 import { carriersOf, isReachable, type NodeView, selfOf, type View } from '../model/view.ts';
+import { opcacheCode } from './opcache.ts';
 import { handlerCode } from './session-handler.ts';
 import { poolCode } from './session-pool.ts';
 import type { WebSettings } from './settings.ts';
@@ -162,6 +163,7 @@ namespace Muster;
 
 ${poolCode}
 ${handlerCode}
+${opcacheCode}
 (static function (): void {
     [$key, $from] = [$_SERVER['${variables.key}'] ?? '', (int) ($_SERVER['${variables.from}'] ?? 0)];
     [$port, $moved] = [(int) ($_SERVER['${variables.port}'] ?? 0), (int) ($_SERVER['${variables.moved}'] ?? 0)];
@@ -173,14 +175,25 @@ ${handlerCode}
     $lines = explode("\n", (string) @file_get_contents('${sessionsPath}'));
     if ($lines[0] !== 'memcached') return;
     $started = session_status() === PHP_SESSION_ACTIVE;
-    if ($started) session_abort();
+    if ($started) {
+        session_abort();
+        // In strict mode, PHP has found no file for this id, and has made another one.
+        if (is_string($_COOKIE[session_name()] ?? null)) session_id($_COOKIE[session_name()]);
+    }
     ini_set('session.save_handler', 'memcached');
     $isOwn = $port !== 0 && time() >= $moved;
     $own = $isOwn ? CachePool::withPort($lines, $port) : $lines;
     ini_set('session.save_path', $own[1]);
     if (isset($lines[3]) && $key !== '' && time() >= $from && function_exists('stream_socket_client')) {
         $common = $isOwn && $moved !== 0 ? CachePool::in($lines) : null;
-        session_set_save_handler(new SessionHandler(CachePool::in($own), hex2bin($key), explode(',', $lines[3]), $from, $common));
+        $handler = new SessionHandler(CachePool::in($own), hex2bin($key), explode(',', $lines[3]), $from, $common);
+        // false: the session is written after the destructors of the page, as with files.
+        session_set_save_handler($handler, false);
+        register_shutdown_function(static function (): void {
+            // A page that has used up its memory needs some more to store and unlock its session.
+            if (str_starts_with(error_get_last()['message'] ?? '', 'Allowed memory size'))
+                ini_set('memory_limit', (string) (memory_get_usage(true) + 64 * 1024 * 1024));
+        });
     }
     if ($started) session_start();
 })();

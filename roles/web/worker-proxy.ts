@@ -92,6 +92,8 @@ export function proxyFiles(
     {
       ...common,
       path: configPath,
+      // The host name of a preview contains its token.
+      mode: 0o600,
       content: proxyText({ address, threads, settings, workers: current }),
       check: ['/usr/sbin/haproxy', '-c', '-q', '-f', '{}'],
     },

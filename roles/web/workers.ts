@@ -19,6 +19,7 @@ import {
   httpLogName,
   httpPorts,
   httpWorkerUnit,
+  httpWorkerUnits,
   isHttpWorkerUnit,
   unitPath,
   workerPrefix,
@@ -135,8 +136,12 @@ export function ensureWorkers(
 ): Step[] {
   const here = workersOn(view, observed, sites);
   const stay = [...workerServices(view), ...here.map(specOf)].map(({ unit }) => unit);
+  // The port of a release that is no longer kept is given to the next one.
+  const kept = applicationsOf(view).flatMap((one) =>
+    one.releases.flatMap((release) => httpWorkerUnits(one, release)),
+  );
   return [
-    ...endWorkers(observed, [...stay, ...(isSwitching ? httpUnits(observed) : [])]),
+    ...endWorkers(observed, [...stay, ...(isSwitching ? kept : [])]),
     ...here.flatMap((worker) =>
       ensureService(observed, specOf(worker), workerFiles(view, [worker]), 'restart'),
     ),

@@ -10,6 +10,7 @@ const sampleBackups: BackupsReport = {
   node: 'b3',
   target: '/var/lib/muster/shared/backups',
   outside: false,
+  restored: '2026-01-01T11:50:00.000Z',
   copies: [
     { id: 'a'.repeat(64), kind: 'databases', at, node: 'naaaaaaaaaaaa' },
     { id: 'b'.repeat(64), kind: 'log', at: '2026-01-01T11:59:30.000Z', node: 'naaaaaaaaaaaa' },

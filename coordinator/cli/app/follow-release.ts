@@ -51,7 +51,10 @@ export async function followRelease(
     if (next.phase === 'purge') purgeChecks += 1;
     if (purgeChecks > mostPurgeChecks) throw purgeUnconfirmed(name, next);
     await context.operator.pause(everyMs);
-    if (context.signal.aborted) return exitCodes.interrupted.code;
+    if (context.signal.aborted) {
+      context.err.write(`${begun.release} continues without this command: muster rollout status ${name}\n`);
+      return exitCodes.interrupted.code;
+    }
   }
 }
 

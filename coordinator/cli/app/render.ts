@@ -69,7 +69,7 @@ export function renderApplications({ applications }: ApplicationsReport, paint: 
   ];
   const rows = applications.map((one) => [
     one.name,
-    one.current ?? '-',
+    `${one.current ?? '-'}${one.closure?.state === 'stopped' ? ' (stopped)' : ''}`,
     one.next === undefined ? '-' : `${one.next.release} (${phaseWords[one.next.phase]})`,
     one.preview === undefined
       ? one.domains.join(', ')

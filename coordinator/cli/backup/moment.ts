@@ -14,8 +14,8 @@ export function momentOf(text: string, now: Date): Date {
       : new Date(now.getTime() - Number(count) * unitsMs[unit as keyof typeof unitsMs]);
   if (at <= now) return at;
   throw new MusterError('request-invalid', {
-    what: `'${text}' is not a time in the past`,
-    why: "a time is like '10 minutes ago' or '2026-01-31 14:05'; nothing was changed",
+    what: `'${text}' is ${Number.isNaN(at.getTime()) ? 'not a time that muster can read' : 'in the future'}`,
+    why: "a time is like '10 minutes ago', or '2026-01-31 14:05' in the time zone of this machine",
     next: 'muster backup ls',
   });
 }

@@ -27,7 +27,7 @@ export function backupSentences(report: BackupsReport, now: Date, paint: Paint):
   const { node, target, outside, copies, trouble, task, check } = report;
   const place = outside ? '' : ', which is inside the cluster';
   const head = `${node} makes the backups. They are stored in ${oneLine(target)}${place}.`;
-  const tasks = [check, task].flatMap((one) =>
+  const tasks = [check, task?.what === check?.what ? undefined : task].flatMap((one) =>
     one === undefined
       ? []
       : [

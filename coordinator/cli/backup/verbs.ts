@@ -62,13 +62,16 @@ export async function dbRestore(
   if ((options.to === undefined) !== options.replace) throw oneOfBoth();
   if (options.to !== undefined) {
     const to = momentOf(options.to, context.now()).toISOString();
+    context.err.write(`Restoring ${database} as of ${to}. The live database stays as it is.\n`);
     const { sentence } = await performTask(context, { does: 'restore', database, to });
     answer(context, { schemaVersion, sentence }, options, renderSentence);
     context.err.write(`To replace the live database by it: muster db restore ${database} --replace\n`);
     return exitCodes.ok.code;
   }
+  const { restored } = await (await context.connect()).backups();
+  if (restored === undefined) throw nothingRestored(database);
   context.err.write(
-    `This replaces the live database ${database} by the restored one. All later changes are lost, and pages that need it fail meanwhile.\n`,
+    `This replaces the live database ${database} by that of ${restored}. All later changes are lost, and pages that need it fail meanwhile.\n`,
   );
   if (!(await isConfirmed(context, options, { type: database }))) return exitCodes.failure.code;
   return backupTask(context, { does: 'replace', database }, options);
@@ -88,7 +91,7 @@ async function performTask(context: Context, request: BackupRequest): Promise<Ba
   throw new MusterError('command-failed', {
     what: task === undefined ? 'the task was interrupted' : `${task.what} failed`,
     why: task?.sentence ?? `the agent of ${node} has restarted`,
-    next: `on ${node}: muster events; then run the same command again`,
+    next: task?.next ?? `on ${node}: muster events; then run the same command again`,
   });
 }
 
@@ -97,5 +100,13 @@ function oneOfBoth(): MusterError {
     what: 'the command needs either --to or --replace',
     why: 'a database is first restored beside the live one, and replaces it with a second command',
     next: "muster db restore DATABASE --to '10 minutes ago'",
+  });
+}
+
+function nothingRestored(database: string): MusterError {
+  return new MusterError('not-found', {
+    what: `the database ${database} was not replaced`,
+    why: 'no database is restored beside the live one',
+    next: `muster db restore ${database} --to TIME`,
   });
 }

@@ -11,10 +11,16 @@ const columns = [
   { title: 'MEDIAN', right: true },
 ];
 
-/** The releases in progress, and what each web node has counted since the begin of the rollout. */
+/** The releases in progress, and what each web node has counted since the begin of the rollout. Otherwise those that failed. */
 export function renderRollouts(applications: readonly ApplicationRow[], paint: Paint): string {
-  if (applications.length === 0) return 'No release is in progress.\n';
-  return applications.map((application) => renderRollout(application, paint)).join('\n');
+  const active = applications.filter(({ next }) => next !== undefined);
+  if (active.length > 0) return active.map((application) => renderRollout(application, paint)).join('\n');
+  const failures = applications.flatMap(({ name, failed }) =>
+    failed === undefined
+      ? []
+      : [`The last one of ${name}, ${failed.release}, has failed: ${oneLine(failed.why)}\n`],
+  );
+  return ['No release is in progress.\n', ...failures].join('');
 }
 
 function renderRollout({ name, next, nodes }: ApplicationRow, paint: Paint): string {

@@ -18,6 +18,6 @@ export async function rolloutStatus(
           applications: [application],
         }));
   const report = { schemaVersion, applications: applications.filter(({ next }) => next !== undefined) };
-  answer(context, report, options, (found, paint) => renderRollouts(found.applications, paint));
+  answer(context, report, options, (_, paint) => renderRollouts(applications, paint));
   return exitCodes.ok.code;
 }

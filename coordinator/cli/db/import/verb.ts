@@ -53,6 +53,7 @@ function failed(name: string, error: string): MusterError {
   return new MusterError('sql-failed', {
     what: `the import into ${name} has ended early`,
     why: oneLine(error),
-    next: 'muster docs applications, section "Import a database"',
+    // MariaDB's error 1044: the account lacks a right in its database.
+    next: `muster docs applications, section "${error.includes('ERROR 1044') ? 'Stored functions and procedures' : 'Import a database'}"`,
   });
 }

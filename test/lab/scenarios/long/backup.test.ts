@@ -42,6 +42,7 @@ describe('backups', () => {
     await install(b1);
     await join(b2, await tokenOn(b1));
     await waitUntilHealthy(b1, settleMs);
+    await muster(b1, 'settings', 'set', '--yes', 'db.routines=[shop]');
     account = await createLedger(b1);
     await queryServer(
       b1,

@@ -20,6 +20,7 @@ describe('databases of applications from other servers', () => {
     // The machine is in another time zone than the cluster.
     await b1.exec(['ln', '-sf', '/usr/share/zoneinfo/America/New_York', '/etc/localtime']);
     await clusterOf(lab, 1);
+    await muster(b1, 'settings', 'set', '--yes', 'db.routines=[crm,blog]');
   });
 
   afterAll(async () => lab.close());

@@ -29,6 +29,15 @@ describe('the counter of visits', () => {
       },
     },
     {
+      what: 'counts nothing that a visitor can cause',
+      lines: [
+        'request: r2 501 1000 FOO /',
+        `error: ${apache} AH01630: client denied, referer: ${fatal}`,
+        `error: ${apache} AH01071: Got error 'PHP message: PHP Notice: x', referer: ${fatal}`,
+      ],
+      is: { requests: 1, failed: 0 },
+    },
+    {
       what: 'counts a fatal error after the status was sent',
       lines: [fatal, 'request: r2 200 1000 GET /'],
       is: { requests: 1, failed: 1 },

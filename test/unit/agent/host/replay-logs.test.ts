@@ -47,3 +47,11 @@ it('logs that begin too late are refused', async () => {
     code: 'not-found',
   });
 });
+
+it('an application that writes with a later time does not end the restore', async () => {
+  const times = [{ seconds: 9_999 }, { seconds: 7, database: 'muster' }, { seconds: 8 }, { seconds: 9 }];
+  const forged = logOf(times.map((time, index) => ({ server: 1, sequence: 6 + index, ...time })));
+  await writeFile(join(folder, 'binlog.000002'), forged);
+  const replay = await prepareReplay(folder, '0-1-5', `binlog.000002:${forged.length}`, new Date(9_000));
+  expect(replay?.lastGtid).toBe('0-1-8');
+});

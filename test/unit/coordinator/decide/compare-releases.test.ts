@@ -119,6 +119,12 @@ describe('a new release is compared with the former one', () => {
       worse: /b1 answered no request/,
     },
     {
+      what: 'the only visitor stays on another node',
+      fresh: [visits('b1', 0)],
+      former: [visits('b2', 90), visits('b3', 0)],
+      worse: undefined,
+    },
+    {
       what: 'none of its few visitors came yet',
       fresh: [visits('b1', 0)],
       former: [visits('b2', 90), visits('b3', 90)],

@@ -31,10 +31,12 @@ const account = (...hashes: readonly string[]): Row => {
     authentication_string: one,
   }));
   const more = others.length === 0 ? {} : { auth_or: [{}, ...others] };
-  return ['account', 'shop', JSON.stringify({ access: 0, ...first, ...more })];
+  return ['account', 'shop', JSON.stringify({ access: 0, max_user_connections: 200, ...first, ...more })];
 };
 const complete = [['database', 'shop'], account(hash('A')), ['grant', 'shop', 'shop']] as const;
 
+const routines = ['routines', 'shop', 'shop'] as const;
+const revoke = "REVOKE CREATE ROUTINE ON `shop`.* FROM 'shop'@'%'";
 const identified = `IDENTIFIED VIA mysql_native_password USING '${hash('A')}'`;
 const both = `IDENTIFIED VIA mysql_native_password USING '${hash('B')}' OR mysql_native_password USING '${hash('A')}'`;
 
@@ -49,6 +51,8 @@ describe('the databases of applications', () => {
         `CREATE USER IF NOT EXISTS 'shop'@'%' ${identified}`,
         `ALTER USER 'shop'@'%' ${identified}`,
         "GRANT ALL PRIVILEGES ON `shop`.* TO 'shop'@'%'",
+        revoke,
+        "ALTER USER 'shop'@'%' WITH MAX_USER_CONNECTIONS 200",
       ],
     },
     { what: 'are not changed if they are complete', wanted: shop, rows: complete, statements: [] },
@@ -71,7 +75,13 @@ describe('the databases of applications', () => {
       what: 'get a missing right again',
       wanted: shop,
       rows: complete.slice(0, 2),
-      statements: ["GRANT ALL PRIVILEGES ON `shop`.* TO 'shop'@'%'"],
+      statements: ["GRANT ALL PRIVILEGES ON `shop`.* TO 'shop'@'%'", revoke],
+    },
+    {
+      what: 'lose the right to create routines',
+      wanted: shop,
+      rows: [...complete, routines],
+      statements: [revoke],
     },
     {
       what: 'are dropped if the operator decided it',
@@ -86,6 +96,14 @@ describe('the databases of applications', () => {
     expect(steps.flatMap((step) => step.statements)).toEqual(statements);
     const inForce = databasesInForce(view, server(...rows));
     expect(inForce).toEqual(statements.length === 0 ? [databaseRevision(wanted)] : []);
+  });
+
+  it('may create routines if the operator trusts them', () => {
+    const view = { ...primaryWith(shop), settings: { db: { routines: ['shop'] } } };
+    expect(databaseSteps(view, server(...complete))).toMatchObject([
+      { statements: ["GRANT CREATE ROUTINE ON `shop`.* TO 'shop'@'%'"] },
+    ]);
+    expect(databaseSteps(view, server(...complete, routines))).toEqual([]);
   });
 
   it('are never dropped without a decision', () => {
