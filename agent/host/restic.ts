@@ -32,6 +32,12 @@ function environmentOf({ target, password, environment }: Repository): Readonly<
   };
 }
 
+/** restic has made the copy, without files that were deleted meanwhile, and without paths that Linux cannot open. */
+const harmless = {
+  exitCode: 3,
+  line: /^(?!Fatal).*(no such file or directory|file name too long|does not exist, skipping|at least one source file could not be read)$/,
+};
+
 /** Runs restic. Returns what it prints. With `source`, restic stores these data. Throws `command-failed`. */
 export function runRestic(
   repository: Repository,
@@ -39,7 +45,7 @@ export function runRestic(
   signal: AbortSignal,
   source?: AsyncIterable<Uint8Array>,
 ): Promise<string> {
-  const options = { signal, environment: environmentOf(repository), isHarmless: lacksOnlyLostFiles };
+  const options = { signal, environment: environmentOf(repository), harmless };
   const running =
     source === undefined
       ? runLong(['restic', ...words], options)
@@ -47,16 +53,6 @@ export function runRestic(
   return running.catch((error: unknown) => {
     throw withAdvice(error, repository);
   });
-}
-
-/** Whether a copy is complete, except for files that were deleted meanwhile, and paths that Linux cannot open. */
-export function lacksOnlyLostFiles(errors: string): boolean {
-  const lines = errors.split('\n').filter((line) => line.trim() !== '');
-  return (
-    lines.length > 1 &&
-    lines.at(-1) === 'Warning: at least one source file could not be read' &&
-    lines.slice(0, -1).every((line) => /(no such file or directory|file name too long)$/.test(line))
-  );
 }
 
 function withAdvice(error: unknown, { target }: Repository): unknown {

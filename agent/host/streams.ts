@@ -12,8 +12,8 @@ type Source = AsyncIterable<Uint8Array>;
 interface StreamOptions {
   readonly signal: AbortSignal;
   readonly environment?: Readonly<Record<string, string>>;
-  /** Whether these error messages of a program that has failed do no harm. */
-  readonly isHarmless?: (errors: string) => boolean;
+  /** For `runLong`: this exit code is a success if all error messages are such lines. */
+  readonly harmless?: { readonly exitCode: number; readonly line: RegExp };
 }
 
 /**
@@ -63,8 +63,10 @@ export async function feed(argv: Argv, source: Source, options: StreamOptions): 
 /** Runs a program without a time limit. Returns what it prints. Throws `command-failed`. */
 export async function runLong(argv: Argv, options: StreamOptions): Promise<string> {
   const result = await execa(...inBackground(argv), { ...optionsOf(options), stdin: 'ignore' });
-  if (result.failed && options.isHarmless?.(result.stderr) !== true)
-    throw failed(argv, result.stderr, howEnded(result));
+  const { exitCode = 0, line } = options.harmless ?? {};
+  const errors = result.stderr.split('\n').filter((one) => one !== '' && line?.test(one) !== true);
+  const isHarmless = result.exitCode === exitCode && errors.length === 0;
+  if (result.failed && !isHarmless) throw failed(argv, errors.join('\n'), howEnded(result));
   return result.stdout;
 }
 

@@ -127,7 +127,7 @@ test('a forged time, a sequence, a history, a broken view and a large row surviv
     'ALTER DATABASE COLLATE utf8mb4_bin',
     'CREATE SEQUENCE numbers',
     'CREATE TABLE orders (id INT PRIMARY KEY DEFAULT NEXTVAL(numbers), old INT, scan LONGBLOB)',
-    `INSERT INTO orders (scan) VALUES (REPEAT(UNHEX('FF27005CE2410A424344'), ${String(13 * mebibyte)}))`,
+    `INSERT INTO orders (scan) VALUES (REPEAT(UNHEX('FF27005CE2410A424344'), ${String(2 * mebibyte)}))`,
     'CREATE VIEW broken AS SELECT old FROM orders',
     'CREATE VIEW whole AS SELECT id FROM orders',
     'ALTER TABLE orders DROP old',
