@@ -41,6 +41,13 @@ $forge = function (string $name, array $item): void {
 };
 $rules = [
     'a session is stored' => fn () => request('one', 'first') === '' && request('one') === 'first',
+    'an empty session keeps its id' => fn () => request('empty', '') === '' && handler()->validateId('empty'),
+    'a session may last for decades' => function () {
+        $former = ini_set('session.gc_maxlifetime', '999999999');
+        $isKept = request('long', 'kept') === '' && request('long') === 'kept';
+        ini_set('session.gc_maxlifetime', $former);
+        return $isKept;
+    },
     'it has two copies' => fn () => count(array_filter(raw('mg ' . $nameOf('one') . ' f'), fn ($one) => $one['is'] === 'HD')) === 2,
     'a session of almost 8 MiB is stored' => function () {
         $data = random_bytes(8 * MIB - 1024);

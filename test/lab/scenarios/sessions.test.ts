@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { prependText } from '../../../roles/web/sessions.ts';
-import { type Lab, type LabMachine, openLab } from '../harness/index.ts';
+import { eventually, type Lab, type LabMachine, openLab } from '../harness/index.ts';
 
 /** PHP programs that use the real session handler with servers of their own, all on one machine. */
 const programs = ['session-servers.php', 'session-rules.php', 'session-faults.php'];
@@ -39,4 +39,23 @@ test('no session is lost or outdated while servers are killed, frozen, emptied, 
   const { stdout } = await b1.exec(argv, { timeoutMs });
   process.stderr.write(`      seed ${seed}: ${stdout}`);
   expect(JSON.parse(stdout)).toMatchObject({ wrong: [] });
+});
+
+test('a full OPcache is emptied once for a new release', async () => {
+  const page = `<?php require '${handler}';
+    for ($i = 0; $i < 20; $i++) include "/root/site/$i.inc";
+    $cache = opcache_get_status(false);
+    echo (int) $cache['cache_full'], ' ', $cache['opcache_statistics']['manual_restarts'];`;
+  await b1.writeFile('/root/site/index.php', page);
+  const fill = `for ($i = 0; $i < 20; $i++) file_put_contents("/root/site/$i.inc", '<?php return "' . str_repeat("$i", 1 << 20) . '";');`;
+  await b1.exec(['php', '-r', fill]);
+  const ini = ['memory_consumption=16', 'file_update_protection=0'].map((one) => `-dopcache.${one}`);
+  await b1.exec(['systemd-run', 'php', ...ini, '-S', '127.0.0.1:8000', '-t', '/root/site']);
+  const says = async (text: string): Promise<boolean> =>
+    (await b1.exec(['curl', '127.0.0.1:8000'])).stdout === text;
+  await eventually('the cache is full', () => says('1 0'), { deadlineMs: 10_000 });
+  // The times have whole seconds.
+  await b1.exec(['sh', '-c', 'sleep 1; touch /root/site']);
+  await eventually('the cache is emptied, and is full again', () => says('1 1'), { deadlineMs: 10_000 });
+  expect([await says('1 1'), await says('1 1')]).toEqual([true, true]);
 });

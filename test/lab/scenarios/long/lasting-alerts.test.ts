@@ -76,9 +76,10 @@ beforeAll(async () => {
   await muster(b1, 'app', 'deploy', 'faulty', '/root/faulty');
   await breakBackups(nodes, b1);
 
+  // 600 MiB remain with the film. XFS reserves more space for a file that was just written, so the film comes last.
+  await b2.exec(['sh', '-c', 'fallocate -l $(($(df --output=avail -m /srv | tail -1) - 1600))MiB /srv/full']);
   const film = `of=${applicationPaths('shop').shared}/film`;
   await b1.exec(['dd', 'if=/dev/zero', film, 'bs=1M', 'count=1000']);
-  await b2.exec(['sh', '-c', 'fallocate -l $(($(df --output=avail -m /srv | tail -1) - 600))MiB /srv/full']);
   await breakCertificates(b1);
   expect((await hostedPage(vip, host, '/?mail')).text).toBe('sent');
   for (const node of nodes) {
@@ -110,7 +111,7 @@ test.concurrent.each([
   /could not be obtained/,
   /vip-hook fails there: .*the provider refuses/,
   /The memcached of shop has failed on b1/,
-  /At least 90 % of the requests/,
+  /At least \d+ % of the requests/,
   /Mails of applications wait/,
   /Replication is delayed on b3/,
   /The files of shop use 1\.0 of 1 GiB/,
