@@ -36,8 +36,16 @@ export function brokenViews(database: string, signal: AbortSignal): Promise<read
 export async function* dumpRestored(database: string, signal: AbortSignal): AsyncGenerator<Uint8Array> {
   const found = await findRestored(database, signal);
   if (found === undefined) throw new Error(`the restored copy has no database ${database}`);
+  const whole = [
+    '--single-transaction',
+    '--routines',
+    '--triggers',
+    '--events',
+    '--dump-history',
+    largestPacket,
+  ];
   const words = [
-    ...['--single-transaction', '--routines', '--triggers', '--events', '--dump-history', largestPacket],
+    ...whole,
     // A locked table cannot use the sequence that gives its default values.
     '--skip-add-locks',
     ...(await brokenViews(database, signal)).map((view) => `--ignore-table=${database}.${view}`),

@@ -61,6 +61,7 @@ const settings = Settings.parse({
     limitGiB: { shop: 1 },
   },
   backup: { target: '/mnt/backups' },
+  db: { routines: ['shop'] },
   mail: { relay: 'smtp://user@mail.example:587', from: 'a@shop.example' },
   alerts: { mail: ['a@shop.example'], command: '/bin/alert', ping: 'https://ping.example/a' },
   metrics: { clients: ['10.77.0.1'] },

@@ -9,7 +9,7 @@ import type { LabMachine } from './machine.ts';
 import { muster } from './operator.ts';
 
 /** A problem that a node has sent. `atMs`: when it arrived, as `performance.now()`. */
-export interface ReceivedAlert {
+interface ReceivedAlert {
   readonly sentence: string;
   readonly next: string;
   readonly atMs: number;

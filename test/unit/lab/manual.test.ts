@@ -9,11 +9,13 @@ test('docs/wordpress.md has the examples that its test needs, and a valid manife
     'cp -rL debian/usr/share/wordpress blog',
     'muster app deploy blog ./blog',
     'muster app deploy blog ./blog',
+    'muster app deploy blog ./blog',
   ]);
   expect([...files.keys()]).toEqual([
     'blog/muster.app.yml',
     'blog/wp-config.php',
     'blog/wp-content/db.php',
+    'blog/wp-content/object-cache.php',
     'blog/wp-content/mu-plugins/caches.php',
   ]);
   expect(readManifest(files.get('blog/muster.app.yml')).writable).toEqual(['wp-content/uploads']);

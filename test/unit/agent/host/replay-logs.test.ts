@@ -49,8 +49,12 @@ it('logs that begin too late are refused', async () => {
 });
 
 it('an application that writes with a later time does not end the restore', async () => {
-  const times = [{ seconds: 9_999 }, { seconds: 7, database: 'muster' }, { seconds: 8 }, { seconds: 9 }];
-  const forged = logOf(times.map((time, index) => ({ server: 1, sequence: 6 + index, ...time })));
+  const forged = logOf([
+    { server: 1, sequence: 6, seconds: 9_999 },
+    { server: 1, sequence: 7, seconds: 7, database: 'muster' },
+    { server: 1, sequence: 8, seconds: 8 },
+    { server: 1, sequence: 9, seconds: 9 },
+  ]);
   await writeFile(join(folder, 'binlog.000002'), forged);
   const replay = await prepareReplay(folder, '0-1-5', `binlog.000002:${forged.length}`, new Date(9_000));
   expect(replay?.lastGtid).toBe('0-1-8');
