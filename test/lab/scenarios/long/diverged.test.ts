@@ -131,9 +131,10 @@ test('a replica with other data is copied again, at the right position although 
   })();
   const isNew = async (): Promise<boolean> => !(await rowsOf(b2, 3)).has(0);
   await eventually('b2 has a new copy', isNew, { deadlineMs: settleMs });
-  await waitUntilFollowed(b1);
+  // On a busy host, the replica would not catch up with these writes.
   ended.abort();
   await writing;
+  await waitUntilFollowed(b1);
   for (const connection of [replica, old]) connection.destroy();
 
   const isEqual = async (): Promise<boolean> => (await rowsOf(b2, 3)).size === (await rowsOf(b1, 3)).size;
