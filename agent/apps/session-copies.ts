@@ -1,11 +1,11 @@
 import { ownDebian } from '../../roles/model/debian-releases.ts';
 import { messageOf } from '../../roles/model/errors.ts';
 import type { Details } from '../../roles/model/facts.ts';
-import type { Clock, Commands, Questions, Random } from '../../roles/model/ports.ts';
+import type { Clock, Commands, Files, Questions, Random } from '../../roles/model/ports.ts';
 import { copiesMissing } from '../../roles/model/session-key.ts';
 import { poolPorts } from '../../roles/model/session-stores.ts';
 import { carriersOf, isReachable, type View } from '../../roles/model/view.ts';
-import { restoreCopies } from '../../roles/web/sessions.ts';
+import { restoreCopies, sessionsPath } from '../../roles/web/sessions.ts';
 import type { Journal } from '../runtime/journal.ts';
 import { startLoop } from '../runtime/loop.ts';
 import { Problems } from '../runtime/problems.ts';
@@ -16,6 +16,7 @@ export interface SessionCopiesParts {
   readonly signal: AbortSignal;
   readonly questions: Questions;
   readonly commands: Commands;
+  readonly files: Pick<Files, 'read'>;
   readonly journal: Pick<Journal, 'tell'>;
   readonly view: () => View | undefined;
   /** Reports the details of the role `web` that this loop knows. */
@@ -44,7 +45,9 @@ export async function keepSessionCopies(parts: SessionCopiesParts): Promise<void
     run: async () => {
       const view = parts.view();
       if (view === undefined || !isResponsible(view)) return false;
-      const all = await Promise.all(poolPorts(view).map((port) => serversAt(port, view, questions)));
+      // A server that has returned answers some seconds before PHP uses it.
+      const [, used = ''] = (await parts.files.read(sessionsPath))?.split('\n') ?? [];
+      const all = await Promise.all(poolPorts(view).map((port) => serversAt(port, view, questions, used)));
       const changed = all.filter(({ port, processes }) => complete.get(port) !== processes);
       if (changed.length === 0) return false;
       // After a start of the agent, the copies are usually complete. A new application has no sessions.
@@ -53,7 +56,7 @@ export async function keepSessionCopies(parts: SessionCopiesParts): Promise<void
       for (const { port, processes } of changed) {
         const argv = restoreCopies(ownDebian(view), port);
         const { exitCode } = await commands.run(argv, { user: 'www-data', timeoutMs, signal });
-        // Otherwise a server has failed meanwhile, or the web server does not use a new one yet.
+        // Otherwise a server is busy, or has failed meanwhile.
         if (exitCode === 0) complete.set(port, processes);
       }
       if (changed.some(({ port, processes }) => complete.get(port) !== processes)) return false;
@@ -75,11 +78,12 @@ function isResponsible(view: View): boolean {
   return first?.record.id === view.self && carriersOf(view, 'cache').filter(isReachable).length > 1;
 }
 
-/** The memcached servers with this port. `processes`: a text that changes when one of them leaves, joins or restarts. */
+/** The memcached servers with this port. `processes`: changes when one of them leaves, joins or restarts, and with `used`. */
 async function serversAt(
   port: number,
   view: View,
   questions: Questions,
+  used: string,
 ): Promise<{ readonly port: number; readonly processes: string }> {
   const processes = await Promise.all(
     carriersOf(view, 'cache')
@@ -89,5 +93,5 @@ async function serversAt(
         return [id, answer.ok ? /^STAT pid (\d+)/m.exec(answer.text)?.[1] : 'silent'];
       }),
   );
-  return { port, processes: JSON.stringify(processes) };
+  return { port, processes: JSON.stringify([used, processes]) };
 }

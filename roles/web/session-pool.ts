@@ -47,11 +47,13 @@ final class CacheServer
         return $this->stream === false;
     }
 
-    /** Returns the names of all sessions on this server, or null if it does not answer. */
-    public function keys(): ?array
+    /** Returns the names of all sessions on this server, null if it does not answer, or false if its crawler is busy. */
+    public function keys(): array|false|null
     {
-        $this->send('lru_crawler metadump all');
+        // 'all' would leave out the items that the server moves between its lists meanwhile.
+        $this->send('lru_crawler metadump hash');
         for ($keys = []; $this->stream && ($line = fgets($this->stream)) !== "END\r\n"; ) {
+            if (str_starts_with((string) $line, 'BUSY')) return false;
             if (!str_starts_with((string) $line, 'key=')) $this->stream = false;
             elseif (preg_match('/^key=([0-9a-f]{64}) /', $line, $found) === 1) $keys[] = $found[1];
         }
@@ -198,11 +200,13 @@ final class CachePool
 
     /**
      * Puts the newest version of each session on its two servers, and deletes all other copies. This is needed after servers
-     * have left, joined or lost their memory. Returns false if a server has failed meanwhile.
+     * have left, joined or lost their memory. Returns false if a server is busy, or has failed meanwhile.
      */
     public function restoreCopies(): bool
     {
-        $lists = array_filter(array_map(fn (CacheServer $server) => $server->keys(), $this->servers), is_array(...));
+        $answered = array_map(fn (CacheServer $server) => $server->keys(), $this->servers);
+        if (in_array(false, $answered, true)) return false;
+        $lists = array_filter($answered, is_array(...));
         $names = array_keys($lists);
         foreach (array_unique(array_merge(...array_values($lists))) as $key) {
             $copies = $this->copies($key, $names);

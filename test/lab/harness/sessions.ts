@@ -94,7 +94,8 @@ export async function openSessions(count: number, place?: Place): Promise<readon
 
 /** The names under which a cache stores the sessions of the first application. */
 async function namesOn(cache: LabMachine): Promise<readonly string[]> {
-  const list = 'exec 3<>"/dev/tcp/$0/$1" && printf "lru_crawler metadump all\\r\\n" >&3 && sed "/^END/q" <&3';
+  const list =
+    'exec 3<>"/dev/tcp/$0/$1" && printf "lru_crawler metadump hash\\r\\n" >&3 && sed -E "/^(END|BUSY)/q" <&3';
   const { stdout } = await cache.exec(['bash', '-c', list, cache.address, String(listen.sessions)]);
   return [...stdout.matchAll(/^key=([0-9a-f]{64}) /gm)].map(([, name = '']) => name);
 }

@@ -17,6 +17,8 @@ const cacheOn = (ordinal: number, more: Partial<NodeSketch> = {}): NodeSketch =>
 
 interface Setting {
   view: View;
+  /** The servers that PHP uses. */
+  used: string;
   /** The process of memcached on each node, by address. */
   readonly pids: Map<string, number>;
   readonly commands: FakeCommands;
@@ -30,6 +32,7 @@ async function start(view: View, run: (setting: Setting) => Promise<void>): Prom
   const questions = new FakeQuestions();
   const setting: Setting = {
     view,
+    used: 'a',
     pids: new Map(view.nodes.map(({ record }) => [record.address, 100])),
     commands: new FakeCommands({ '/usr/bin/php8.2': {} }),
     reported: [],
@@ -48,6 +51,7 @@ async function start(view: View, run: (setting: Setting) => Promise<void>): Prom
     clock,
     questions,
     commands: setting.commands,
+    files: { read: async () => `memcached\n${setting.used}\n` },
     random: { next: () => 0.5 },
     signal: stop.signal,
     journal: { tell: async () => undefined },
@@ -94,3 +98,10 @@ test.each([
     expect(await setting.turn()).toBe(0);
   });
 });
+
+test('the copies are restored again when PHP begins to use a server that has returned', () =>
+  start(viewOf(cacheOn(1), cacheOn(2)), async (setting) => {
+    const before = await setting.turn();
+    setting.used = 'a,b';
+    expect(await setting.turn()).toBeGreaterThan(before);
+  }));
