@@ -48,12 +48,17 @@ final class CacheServer
     }
 
     /** Returns the names of all sessions on this server, null if it does not answer, or false if its crawler is busy. */
-    public function keys(): array|false|null
+    public function keys(int $tries = 20): array|false|null
     {
         // 'all' would leave out the items that the server moves between its lists meanwhile.
         $this->send('lru_crawler metadump hash');
         for ($keys = []; $this->stream && ($line = fgets($this->stream)) !== "END\r\n"; ) {
-            if (str_starts_with((string) $line, 'BUSY')) return false;
+            if (str_starts_with((string) $line, 'BUSY') && $tries > 1) {
+                // memcached also uses the crawler itself, to delete old items.
+                usleep(100_000);
+                return $this->keys($tries - 1);
+            }
+            if (preg_match('/^(BUSY|ERROR locked)/', (string) $line) === 1) return false;
             if (!str_starts_with((string) $line, 'key=')) $this->stream = false;
             elseif (preg_match('/^key=([0-9a-f]{64}) /', $line, $found) === 1) $keys[] = $found[1];
         }
