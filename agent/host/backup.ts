@@ -187,12 +187,19 @@ export async function prepareClone(signal: AbortSignal): Promise<void> {
 export async function prepareFolder(folder: string, signal: AbortSignal): Promise<void> {
   const preparing = [...lowPriority, 'mariadb-backup', '--prepare', `--target-dir=${folder}`] as const;
   await endWell('mariadb-backup --prepare', start(preparing, signal));
+  if (!(await startOnce(folder, [], signal)).failed) return;
   // A replica prepares transactions ahead of their turn. They are not part of the copy's position, and no server starts with
-  // them (MDEV-36025). XA transactions of applications stay.
-  const words = ['--no-defaults', '--user=root', `--datadir=${folder}`, '--tc-heuristic-recover=ROLLBACK'];
-  const server = start(['mariadbd', ...words, '--bootstrap'], signal);
+  // them (MDEV-36025). XA transactions of applications stay. MariaDB 11 ends with an error even if this has worked.
+  await startOnce(folder, ['--tc-heuristic-recover=ROLLBACK'], signal);
+  await endWell('mariadbd --bootstrap', startOnce(folder, [], signal));
+}
+
+/** Starts a server with the data of a folder, which ends at once. */
+function startOnce(folder: string, words: readonly string[], signal: AbortSignal): Promise<Ending> {
+  const common = ['--no-defaults', '--user=root', `--datadir=${folder}`, '--bootstrap'];
+  const server = start(['mariadbd', ...common, ...words], signal);
   server.stdin?.end();
-  await endWell('mariadbd --bootstrap', server);
+  return server;
 }
 
 /**
