@@ -45,7 +45,7 @@ test('a full OPcache is emptied once for a new release', async () => {
   const page = `<?php require '${handler}';
     for ($i = 0; $i < 20; $i++) include "/root/site/$i.inc";
     $cache = opcache_get_status(false);
-    echo (int) $cache['cache_full'], ' ', $cache['opcache_statistics']['manual_restarts'];`;
+    echo (int) !opcache_is_script_cached('/root/site/19.inc'), ' ', $cache['opcache_statistics']['manual_restarts'];`;
   await b1.writeFile('/root/site/index.php', page);
   const fill = `for ($i = 0; $i < 20; $i++) file_put_contents("/root/site/$i.inc", '<?php return "' . str_repeat("$i", 1 << 20) . '";');`;
   await b1.exec(['php', '-r', fill]);
