@@ -15,9 +15,11 @@ export function httpWorkerUnit({ name }: Pick<Application, 'name'>, worker: stri
   return `${workerPrefix}${name}.${worker}.${id}.service`;
 }
 
-/** The units of all HTTP workers of a release. */
-export function httpWorkerUnits(application: Application, release: Release): readonly string[] {
-  return httpWorkersOf(release).map(({ name }) => httpWorkerUnit(application, name, release));
+/** The units of the HTTP workers of all releases that an application keeps. */
+export function keptWorkerUnits(application: Application): readonly string[] {
+  return application.releases.flatMap((release) =>
+    httpWorkersOf(release).map(({ name }) => httpWorkerUnit(application, name, release)),
+  );
 }
 
 /** The services of these HTTP workers, to read their state and their logs. By default those of the whole release. */
@@ -75,7 +77,7 @@ export function httpPorts(
   wanted: readonly string[],
 ): ReadonlyMap<string, number> {
   const ports = new Map<string, number>();
-  for (const unit of application.releases.flatMap((release) => httpWorkerUnits(application, release))) {
+  for (const unit of keptWorkerUnits(application)) {
     const port = portIn(texts[unitPath(unit)]);
     if (port !== undefined) ports.set(unit, port);
   }

@@ -8,7 +8,7 @@ import { selfOf, type View } from '../model/view.ts';
 import { healthHost, healthPath, releaseWordPath } from '../model/well-known.ts';
 import { phpServices } from './application-php.ts';
 import { endpoints, endpointsConfig, endpointsQuestion } from './endpoints-service.ts';
-import { httpWorkerUnits, unitPath } from './http-workers.ts';
+import { keptWorkerUnits, unitPath } from './http-workers.ts';
 import { redisEndpoints } from './redis-endpoints.ts';
 import { redisServices } from './redis-server.ts';
 import { linkQuestions } from './release-links.ts';
@@ -67,9 +67,7 @@ export function wants(view: View, settings: WebSettings, files: readonly string[
         return [state, account];
       }),
       // They contain the ports of the HTTP workers.
-      ...applicationsOf(view).flatMap((application) =>
-        application.releases.flatMap((release) => httpWorkerUnits(application, release)).map(unitPath),
-      ),
+      ...applicationsOf(view).flatMap(keptWorkerUnits).map(unitPath),
     ],
     services: [
       endpoints,

@@ -19,8 +19,8 @@ import {
   httpLogName,
   httpPorts,
   httpWorkerUnit,
-  httpWorkerUnits,
   isHttpWorkerUnit,
+  keptWorkerUnits,
   unitPath,
   workerPrefix,
 } from './http-workers.ts';
@@ -137,9 +137,7 @@ export function ensureWorkers(
   const here = workersOn(view, observed, sites);
   const stay = [...workerServices(view), ...here.map(specOf)].map(({ unit }) => unit);
   // The port of a release that is no longer kept is given to the next one.
-  const kept = applicationsOf(view).flatMap((one) =>
-    one.releases.flatMap((release) => httpWorkerUnits(one, release)),
-  );
+  const kept = applicationsOf(view).flatMap(keptWorkerUnits);
   return [
     ...endWorkers(observed, [...stay, ...(isSwitching ? kept : [])]),
     ...here.flatMap((worker) =>
