@@ -122,7 +122,8 @@ function forwardingText(view: View, { files, answers }: Observed): string {
     'main_queue(queue.size="10000" queue.timeoutShutdown="5000")',
     'module(load="omrelp" tls.tlslib="openssl")',
     'module(load="imjournal" StateFile="journal" PersistStateInterval="1000" Fsync="on" Ratelimit.Interval="60" Ratelimit.Burst="1000000")',
-    'module(load="imfile")',
+    '# With inotify, each request of a visitor would wake rsyslog on three nodes.',
+    'module(load="imfile" mode="polling" PollingInterval="1")',
     logFiles.map(
       ([path, source = 'file']) =>
         `input(type="imfile" File="${path}" Tag="${source}" addMetadata="on" reopenOnTruncate="on" persistStateAfterSubmission="on")`,
