@@ -1,14 +1,49 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, createWriteStream } from 'node:fs';
-import { link, lstat, mkdir, open, readdir, rename, rm, stat, symlink, utimes } from 'node:fs/promises';
+import {
+  link,
+  lstat,
+  mkdir,
+  open,
+  readdir,
+  rename,
+  rm,
+  stat,
+  statfs,
+  symlink,
+  utimes,
+} from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { Readable, Transform } from 'node:stream';
+import { type Readable, Transform, type Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
+import { MusterError } from '../../roles/model/errors.ts';
 import { makeParents } from './atomic-write.ts';
 import { systemCommands } from './commands.ts';
+import { freeingBuffers } from './heap.ts';
 import { changing, ifThere, refused } from './refusal.ts';
 import { removeTree } from './remove-tree.ts';
+
+/** Databases and etcd may use the same disk, and fail when it is full. */
+const keptFreeMiB = 256;
+
+/** The free space is read again after so many bytes. */
+const uncheckedBytes = 8 * 1024 * 1024;
+
+/** An empty file or folder also takes a block. */
+const entryBytes = 4_096;
+
+/**
+ * Each piece goes to another thread and back, which takes long on a busy machine. So the pieces are larger than Node.js makes
+ * them. A few of them must be smaller than the gap that tar.ts accepts.
+ */
+const pieceBytes = 128 * 1024;
+
+const reading = (path: string): Readable => createReadStream(path, { highWaterMark: pieceBytes });
+
+/** Small pieces that arrive during a write are written together. */
+const writing = (path: string, mode: number): Writable =>
+  createWriteStream(path, { mode, flags: 'wx', highWaterMark: 8 * pieceBytes });
 
 /** The size of a stored file, and what `accept` returned for it. */
 interface Taken<Accepted> {
@@ -38,7 +73,10 @@ export interface TreeEntry {
   readonly content: () => AsyncIterable<Uint8Array>;
 }
 
-/** Archives and releases as files. They are large, so they are never in memory as a whole. */
+/**
+ * Archives and releases as files. They are large, so they are never in memory as a whole. They never fill a disk: `take` and
+ * `place` throw `file-refused` before that, and keep nothing.
+ */
 export interface ReleaseFiles {
   /**
    * Writes a stream to a temporary file beside `path`, and moves it to `path` when `accept` has checked that file.
@@ -69,7 +107,7 @@ export const releaseFiles: ReleaseFiles = {
   send: async (path) => {
     const found = await ifThere(() => stat(path));
     if (found?.isFile() !== true) return undefined;
-    return { bytes: found.size, stream: Readable.toWeb(createReadStream(path)) as ReadableStream };
+    return { bytes: found.size, stream: ReadableStream.from(freeingBuffers(reading(path))) };
   },
   place: (folder, entries, links) => changing(folder, 'written', () => place(folder, entries, links)),
   ages: async (folder, now) => {
@@ -86,13 +124,43 @@ export const releaseFiles: ReleaseFiles = {
 
 /** When the reader stops early, the file is closed. An error in the archive reaches only the reader. */
 async function* gunzip(path: string): AsyncGenerator<Uint8Array> {
-  const unpacked = createGunzip();
-  const flow = pipeline(createReadStream(path), unpacked).catch(() => undefined);
+  const unpacked = createGunzip({ chunkSize: pieceBytes });
+  const flow = pipeline(reading(path), unpacked).catch(() => undefined);
   try {
-    yield* unpacked;
+    yield* freeingBuffers(unpacked);
   } finally {
     unpacked.destroy();
     await flow;
+  }
+}
+
+/** Counts what is written into a folder, and refuses it when little space is left there. */
+class SpaceWatch {
+  readonly #folder: string;
+  #bytes = uncheckedBytes;
+
+  constructor(folder: string) {
+    this.#folder = folder;
+  }
+
+  async add(bytes: number): Promise<void> {
+    this.#bytes += bytes;
+    if (this.#bytes < uncheckedBytes) return;
+    this.#bytes = 0;
+    const { bavail, bsize } = await statfs(this.#folder);
+    if (bavail * bsize >= keptFreeMiB * 1024 * 1024) return;
+    throw new MusterError('file-refused', {
+      what: `${this.#folder} has no space for a release`,
+      why: `${String(keptFreeMiB)} MiB of its disk must stay free`,
+      next: `df -h ${this.#folder}`,
+    });
+  }
+
+  async *watch(stream: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    for await (const piece of stream) {
+      await this.add(piece.length);
+      yield piece;
+    }
   }
 }
 
@@ -116,7 +184,11 @@ async function take<Accepted>(
   try {
     await changing(path, 'written', async () => {
       await makeParents(path);
-      await pipeline(stream, count, createWriteStream(beside, { mode: 0o600, flags: 'wx' }));
+      await pipeline(
+        new SpaceWatch(dirname(path)).watch(freeingBuffers(stream)),
+        count,
+        writing(beside, 0o600),
+      );
       await using file = await open(beside);
       await file.sync();
     });
@@ -139,11 +211,18 @@ async function place(
   await mkdir(beside, { mode: 0o755 });
   // Links are created last, so that no file is written through a link.
   const later: Pick<TreeEntry, 'path' | 'kind' | 'target'>[] = [];
-  for await (const entry of entries) {
-    const { path, kind, target } = entry;
-    // Without `content`, which keeps a stream in memory.
-    if (kind === 'link' || kind === 'hardlink') later.push({ path, kind, target });
-    else await put(beside, entry);
+  const space = new SpaceWatch(dirname(folder));
+  try {
+    for await (const entry of entries) {
+      const { path, kind, target } = entry;
+      await space.add(entryBytes);
+      // Without `content`, which keeps a stream in memory.
+      if (kind === 'link' || kind === 'hardlink') later.push({ path, kind, target });
+      else await put(beside, { ...entry, content: () => space.watch(entry.content()) });
+    }
+  } catch (error) {
+    await removeTree(beside);
+    throw error;
   }
   for (const { path, kind, target } of later) {
     await mkdir(dirname(join(beside, path)), { recursive: true, mode: 0o755 });
@@ -165,7 +244,7 @@ async function put(root: string, { path, kind, executable, changedAt, content }:
   const full = join(root, path);
   await mkdir(kind === 'folder' ? full : dirname(full), { recursive: true, mode: 0o755 });
   if (kind === 'folder') return;
-  await pipeline(content(), createWriteStream(full, { mode: executable ? 0o755 : 0o644, flags: 'wx' }));
+  await pipeline(content(), writing(full, executable ? 0o755 : 0o644));
   // Apache sends this time, and applications use it in URLs. It must be the same on all nodes.
   if (changedAt !== undefined) await utimes(full, changedAt, changedAt);
 }

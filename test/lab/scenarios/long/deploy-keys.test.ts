@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { Agent } from 'node:http';
 import { tmpdir } from 'node:os';
@@ -5,6 +6,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ApplicationReport } from '../../../../coordinator/protocol/apps.ts';
 import { DeployKeyReport } from '../../../../coordinator/protocol/deploy-keys.ts';
+import { applicationPaths } from '../../../../roles/model/application-paths.ts';
+import { paths } from '../../../../roles/model/paths.ts';
 import { type CommandResult, tryRun } from '../../core/run.ts';
 import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
@@ -89,6 +92,25 @@ describe('a developer with a deploy key for shop', () => {
     ]);
     expect(await page('shop.example')).toBe('one');
   });
+
+  test.each([paths.uploads, applicationPaths('shop').releases])(
+    'cannot fill the disk of %s',
+    async (path) => {
+      const small =
+        'mkdir -p "$0" && cp -a "$0" /root/kept && mount -t tmpfs -o size=270M none "$0" && cp -aT /root/kept "$0"';
+      await b1.exec(['sh', '-c', small, path]);
+      await writeFile(join(folder, 'film'), randomBytes(40_000_000));
+      const { exitCode, stdout } = await deploy('full');
+      await rm(join(folder, 'film'));
+      const left = await b1.exec(['du', '-sm', path]);
+      await b1.exec(['sh', '-c', 'umount -l "$0" && rm -r /root/kept', path]);
+
+      expect(exitCode).not.toBe(0);
+      expect(stdout).toContain('has no space for a release');
+      expect(Number.parseInt(left.stdout, 10)).toBeLessThan(2);
+      expect(await page('shop.example')).toBe('one');
+    },
+  );
 
   test('can neither read nor change anything else', async () => {
     for (const path of [
