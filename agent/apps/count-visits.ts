@@ -31,6 +31,10 @@ function fatalPart(line: string): string {
 /** What is counted for one release. */
 interface Count {
   requests: number;
+  /** The requests without a visitor's cookie. */
+  strangers: number;
+  /** The begins of the cookies. */
+  readonly known: Set<string>;
   failed: number;
   fatal: number;
   /** The latest times in milliseconds, oldest first. */
@@ -44,11 +48,13 @@ export class VisitCounter {
 
   /** Reads one line of `visitLines`. */
   add(line: string): void {
-    const [, answered, status, microseconds, request = ''] =
-      /^request: (r\d+) (\d{3}) (\d+) (.*)$/.exec(line) ?? [];
+    const [, answered, status, microseconds, visitor = '-', request = ''] =
+      /^request: (r\d+) (\d{3}) (\d+) (\S+) (.*)$/.exec(line) ?? [];
     if (answered !== undefined) {
       const count = this.#of(answered);
       count.requests += 1;
+      if (visitor === '-') count.strangers += 1;
+      else count.known.add(visitor);
       count.times.push(Number(microseconds) / 1_000);
       if (count.times.length > latestRequests) count.times.shift();
       if (Number(status) < 500 || visitorsFaults.has(String(status))) return;
@@ -65,14 +71,29 @@ export class VisitCounter {
 
   /** The counts of a release. */
   visits(release: ReleaseId): Visits {
-    const { requests, failed, fatal, times, example } = this.#of(release);
+    const { requests, strangers, known, failed, fatal, times, example } = this.#of(release);
     const median = times.toSorted((a, b) => a - b)[Math.floor(times.length / 2)] ?? 0;
     // Most fatal errors are also an answer with the status 500, so the two are not added.
-    return { release, requests, failed: Math.max(failed, fatal), medianMs: Math.round(median), example };
+    return {
+      release,
+      requests,
+      visitors: strangers + known.size,
+      failed: Math.max(failed, fatal),
+      medianMs: Math.round(median),
+      example,
+    };
   }
 
   #of(release: ReleaseId): Count {
-    const count = this.#counts.get(release) ?? { requests: 0, failed: 0, fatal: 0, times: [], example: '' };
+    const count = this.#counts.get(release) ?? {
+      requests: 0,
+      strangers: 0,
+      known: new Set(),
+      failed: 0,
+      fatal: 0,
+      times: [],
+      example: '',
+    };
     this.#counts.set(release, count);
     return count;
   }

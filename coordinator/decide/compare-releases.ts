@@ -45,8 +45,8 @@ export function whyWorse(
     return `${errorsOf(now)} on ${names} failed, and ${errorsOf(before)} of the former release on the other nodes${example === '' ? '' : `: ${example}`}`;
   }
   if (!isWarm || fresh.length === 0) return undefined;
-  // A visitor with a session stays on one node. So only the least busy node says what the new release should have got.
-  const least = Math.min(...former.map(({ requests }) => requests));
+  // A visitor stays on one node. So the number of visitors says what the new release should have got, not their requests.
+  const least = Math.min(...former.map((one) => one.visitors));
   const due = visitors === undefined ? least : (least * former.length * visitors) / (100 - visitors);
   if (now.requests === 0 && former.length > 0 && due >= enoughRequests)
     return `${names} answered no request, and the other nodes answered ${String(before.requests)}`;

@@ -3,6 +3,7 @@ import type { Observed } from '../model/observed.ts';
 import { rolloutOf } from '../model/rollout.ts';
 import type { FileSpec, Step } from '../model/step.ts';
 import type { View } from '../model/view.ts';
+import { visitorCookies } from '../model/visits.ts';
 import { mapCommands, mapFile, type RuleMap } from './maps.ts';
 import { runtimeSocket } from './service.ts';
 
@@ -10,7 +11,7 @@ import { runtimeSocket } from './service.ts';
 export const canariesPath = '/etc/haproxy/muster-canaries.map';
 
 /** A number below 100. The visitors with the lowest numbers get the new release, from every balancer. */
-const cookie = 'muster-visitor';
+const cookie = visitorCookies.share;
 
 /** True for visitors who get the new release. The variable has the slot of its node. */
 export const isChosen = '{ var(txn.slot) -m found }';

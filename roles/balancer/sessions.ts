@@ -3,6 +3,7 @@ import type { Observed } from '../model/observed.ts';
 import { rolloutOf } from '../model/rollout.ts';
 import type { FileSpec, Step } from '../model/step.ts';
 import { carriersOf, type View } from '../model/view.ts';
+import { visitorCookies } from '../model/visits.ts';
 import { mapCommands, mapFile, type RuleMap } from './maps.ts';
 import { runtimeSocket } from './service.ts';
 
@@ -12,15 +13,12 @@ import { runtimeSocket } from './service.ts';
  */
 export const rolloutsPath = '/etc/haproxy/muster-rollouts.map';
 
-/** The cookie of PHP's sessions. */
-const cookie = 'PHPSESSID';
-
 /** The longest id that PHP creates has 256 characters. Only the first ones are compared. */
 const comparedLength = 64;
 
 /** For the backends of web servers. The servers of all these backends have the same ids, so they can share the table. */
 export const sessionRules = [
-  `  stick on req.cook(${cookie}) table sessions if { req.hdr(host),map_str(${rolloutsPath}) -m found }`,
+  `  stick on req.cook(${visitorCookies.session}) table sessions if { req.hdr(host),map_str(${rolloutsPath}) -m found }`,
 ];
 
 /** The web node of each session. The oldest entries are removed when the table is full. */

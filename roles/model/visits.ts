@@ -10,6 +10,8 @@ export interface Visits {
   /** The release that answered. */
   readonly release: ReleaseId;
   readonly requests: number;
+  /** Requests without a cookie that binds a visitor to a node or a release, and one for each such cookie. */
+  readonly visitors: number;
   /** Answers with a status from 500 on, or fatal errors of PHP if there are more of them. */
   readonly failed: number;
   /** Half of the latest requests took longer than this. */
@@ -22,16 +24,25 @@ export interface Visits {
 const countsPrefix = 'visits.';
 const examplePrefix = 'error.';
 
-/** Apache's format for a line of the log of a rollout: the release, the status, the time in microseconds, and the request. */
-export function visitsFormat(release: ReleaseId): string {
-  return `${release} %>s %D %m %U`;
+/** The cookies by which the balancers keep a visitor on one node (PHP's session), or on one release. */
+export const visitorCookies = { session: 'PHPSESSID', share: 'muster-visitor' } as const;
+
+/**
+ * Apache's directives for the log of a rollout. A line has the release, the status, the time in microseconds, the visitor or
+ * `-`, and the request. The visitor is the begin of a cookie, which is too short to take over a session.
+ */
+export function visitsLog(path: string, release: ReleaseId): string[] {
+  return [
+    `SetEnvIf Cookie "(?:${Object.values(visitorCookies).join('|')})=(\\w{1,3})" muster_visitor=$1`,
+    `CustomLog ${path} "${release} %>s %D %{muster_visitor}e %m %U" env=!muster`,
+  ];
 }
 
 /** The counts of one application as values for `facts.details.web`. */
 export function visitDetails(name: ApplicationName, visits: Visits): Details {
-  const { release, requests, failed, medianMs, example } = visits;
+  const { release, requests, failed, medianMs, visitors, example } = visits;
   return {
-    [`${countsPrefix}${name}`]: [release, requests, failed, medianMs].join(' '),
+    [`${countsPrefix}${name}`]: [release, requests, failed, medianMs, visitors].join(' '),
     ...(example === '' ? {} : { [`${examplePrefix}${name}`]: example.slice(0, longestDetail) }),
   };
 }
@@ -41,9 +52,9 @@ export function visitsOn({ facts }: NodeView, name: ApplicationName): Visits | u
   const details = facts?.details?.web ?? {};
   const [id, ...counts] = (details[`${countsPrefix}${name}`] ?? '').split(' ');
   const release = ReleaseId.safeParse(id).data;
-  const [requests = 0, failed = 0, medianMs = 0] = counts.map(Number);
+  const [requests = 0, failed = 0, medianMs = 0, visitors = 0] = counts.map(Number);
   if (release === undefined) return undefined;
-  return { release, requests, failed, medianMs, example: details[`${examplePrefix}${name}`] ?? '' };
+  return { release, requests, failed, medianMs, visitors, example: details[`${examplePrefix}${name}`] ?? '' };
 }
 
 /** The details without these counts. No plan depends on them. */

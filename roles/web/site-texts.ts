@@ -8,7 +8,7 @@ import { isWithin } from '../model/link-targets.ts';
 import { listen } from '../model/listen.ts';
 import { paths } from '../model/paths.ts';
 import { lines, ownedBy } from '../model/text.ts';
-import { visitsFormat } from '../model/visits.ts';
+import { visitsLog } from '../model/visits.ts';
 import { releaseWordPath } from '../model/well-known.ts';
 import { programEndings, programNames, readHtaccess } from './htaccess.ts';
 import { poolName, poolSocket } from './pools.ts';
@@ -91,7 +91,7 @@ function logsOf({ application: { name } }: Site): string[] {
 
 /** Logs the requests of visitors during a rollout. The health check has another virtual host. */
 function comparedLog({ application: { name }, isCompared }: Site, { id }: Release): string[] {
-  return isCompared ? [`  CustomLog ${siteLog(name, 'rollout')} "${visitsFormat(id)}" env=!muster`] : [];
+  return isCompared ? visitsLog(siteLog(name, 'rollout'), id).map((line) => `  ${line}`) : [];
 }
 
 /**

@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { listen } from '../../../roles/model/listen.ts';
 import { sessionsPath } from '../../../roles/web/sessions.ts';
@@ -150,6 +151,7 @@ export interface Visits {
  */
 export function keepVisiting(sessions: readonly Session[], pauseMs = betweenVisitsMs): Visits {
   const ended = new AbortController();
+  setMaxListeners(sessions.length, ended.signal);
   const visiting = Promise.all(
     sessions.map(async (session, index) => {
       // Otherwise all visitors would come at the same moment.

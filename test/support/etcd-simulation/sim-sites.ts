@@ -32,7 +32,16 @@ export class SimSites {
       const serves = served.at(-1);
       if (serves !== undefined && (rolloutOf(view, application)?.nodes.length ?? 0) > 0) {
         const failed = this.broken.has(serves) ? failedRequests : 0;
-        visits.push(visitDetails(name, { release: serves, requests, failed, medianMs: 20, example: '' }));
+        visits.push(
+          visitDetails(name, {
+            release: serves,
+            requests,
+            visitors: requests,
+            failed,
+            medianMs: 20,
+            example: '',
+          }),
+        );
       }
       const result = this.#results.get(name);
       return applicationDetails(name, {

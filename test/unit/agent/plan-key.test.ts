@@ -29,7 +29,14 @@ test.each<[string, View]>([
 
 test('no plan depends on the counts of a rollout', () => {
   const counted = (requests: number): View => {
-    const visits = visitDetails('shop', { release: 'r2', requests, failed: 1, medianMs: 20, example: 'x' });
+    const visits = visitDetails('shop', {
+      release: 'r2',
+      requests,
+      visitors: 1,
+      failed: 1,
+      medianMs: 20,
+      example: 'x',
+    });
     return withFacts({ details: { web: { workers: '4', ...visits } } });
   };
 

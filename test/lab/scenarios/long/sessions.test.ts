@@ -71,12 +71,15 @@ describe('sessions on three caches', () => {
   async function during(what: string, change: () => Promise<void>): Promise<void> {
     for (const session of sessions) session.takeSlowestMs();
     const visits = keepVisiting(sessions, betweenVisitsMs);
-    await change();
-    await visits.again(2 * betweenVisitsMs);
-    await visits.stop();
+    try {
+      await change();
+      await visits.again(2 * betweenVisitsMs);
+    } finally {
+      await visits.stop();
+    }
     const slowestMs = Math.max(...sessions.map((session) => session.takeSlowestMs()));
     process.stderr.write(`      ${what}: the slowest request took ${String(Math.round(slowestMs))} ms\n`);
-    expect(sessions.filter(({ lost }) => lost > 0)).toEqual([]);
+    expect(sessions.filter(({ lost }) => lost > 0).length).toBe(0);
   }
 
   test.each(['b2', 'b3'])(

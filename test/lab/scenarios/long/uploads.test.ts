@@ -6,6 +6,7 @@ import { eventually, type Lab, type LabMachine, openLab } from '../../harness/in
 import { clusterOf, join, lineFor, runLine, tokenOn } from '../../harness/join.ts';
 import { startLedger } from '../../harness/ledger.ts';
 import { missingFiles, waitForCopies } from '../../harness/missing.ts';
+import { muster } from '../../harness/operator.ts';
 import { deploySample, sampleHost } from '../../harness/sample.ts';
 import { SampleVisitors } from '../../harness/sample-visitors.ts';
 import { vip } from '../../harness/visitors.ts';
@@ -89,7 +90,9 @@ describe('visitors upload files to all web nodes', () => {
     await join(b5, { lines });
     await waitForStatus([b1, b2, b4, b5], allHealthy(4), settleMs);
 
-    expect(await visitors.stop()).toEqual([]);
+    const failed = await visitors.stop();
+    const errors = await muster(b1, 'logs', 'shop', '--since', '1h', '--grep', 'PHP message');
+    expect.soft(failed, errors.stdout.slice(-5_000)).toEqual([]);
     const { acknowledged, kinds, slowestUploadMs } = await ledger.stop();
     process.stderr.write(`      ${acknowledged} uploads acknowledged, failed: ${JSON.stringify(kinds)}\n`);
     printFigure('uploads: the slowest upload took', slowestUploadMs);

@@ -28,7 +28,7 @@ it('reports the visits of a node during a rollout, and nothing afterwards', asyn
       facts: { setWatched: (_role, details) => void reports.push(details) },
       lines: async function* (name, signal) {
         log.push(`reads ${name}`);
-        yield 'request: r1 500 20000 GET /';
+        yield 'request: r1 500 20000 - GET /';
         await clock.sleep(60_000, signal);
         log.push('stops');
       },
@@ -47,7 +47,7 @@ it('reports the visits of a node during a rollout, and nothing afterwards', asyn
 
   expect(await decide({ shop: to([]) })).toEqual({});
   expect(await decide({ shop: to([2]) })).toEqual({
-    'visits.shop': 'r1 1 1 20',
+    'visits.shop': 'r1 1 1 20 1',
     'error.shop': 'GET / answers 500',
   });
   expect(await decide({ shop: to([2, 1]) })).toEqual({ 'visits.shop': 'r2 0 0 0' });

@@ -5,6 +5,7 @@ const visits = (node: string, requests: number, failed = 0, medianMs = 20, examp
   node,
   release: node === 'b1' ? 'r2' : 'r1',
   requests,
+  visitors: requests,
   failed,
   medianMs,
   example,
@@ -121,7 +122,7 @@ describe('a new release is compared with the former one', () => {
     {
       what: 'the only visitor stays on another node',
       fresh: [visits('b1', 0)],
-      former: [visits('b2', 90), visits('b3', 0)],
+      former: [{ ...visits('b2', 90), visitors: 1 }],
       worse: undefined,
     },
     {

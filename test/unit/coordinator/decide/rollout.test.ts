@@ -35,6 +35,7 @@ const failing: Visits = {
   requests: 100,
   failed: 50,
   medianMs: 20,
+  visitors: 100,
   example: 'GET / answers 500',
 };
 const silent: Sketch = { ...fresh, sketch: { verdict: 'unreachable' } };
