@@ -109,9 +109,9 @@ function printFailure(where: TestCase | TestSuite | TestModule, errors: readonly
   say(`run only this test: npx vitest run --project ${module.project.name} ${pathOf(module)}${only}\n`);
 }
 
-/** A regular expression for `-t`. vitest joins suite names with spaces. The shell needs single quotes. */
+/** A regular expression for `-t`. The shell needs single quotes. */
 function patternOf(title: string): string {
-  return title.replaceAll(' > ', ' ').replaceAll(/['()[\]{}?*+^$|\\]/g, '.');
+  return title.replaceAll(/['()[\]{}?*+^$|\\]/g, '.');
 }
 
 function textOf({ message, stack = '', diff }: ReportedError): string {
