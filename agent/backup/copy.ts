@@ -2,13 +2,16 @@ import * as z from 'zod';
 import { keptCopies } from '../../coordinator/decide/backups.ts';
 import { dataDirectory } from '../../roles/db/service.ts';
 import { type BackupSettings, innerTarget } from '../../roles/model/backup.ts';
+import { MusterError } from '../../roles/model/errors.ts';
 import type { NodeId } from '../../roles/model/node.ts';
 import { paths } from '../../roles/model/paths.ts';
-import type { Clock, Sql } from '../../roles/model/ports.ts';
+import type { Clock, Questions, Sql } from '../../roles/model/ports.ts';
 import { backupPieces } from '../host/backup.ts';
 import { requireCopySpace } from '../host/copy-space.ts';
+import { staysMounted } from '../host/mounts.ts';
 import { type Repository, runRestic } from '../host/restic.ts';
 import { oldestLog } from '../host/restored-server.ts';
+import { requireCommonFiles } from './repository.ts';
 
 /** What a new machine needs to become the same cluster: its identity, its authority and its decisions. */
 export const clusterState = [paths.nodeConfig, paths.identity, paths.pki, paths.decisions];
@@ -20,6 +23,7 @@ export interface CopyParts {
   readonly self: NodeId;
   readonly clock: Clock;
   readonly sql: Sql;
+  readonly questions: Questions;
   readonly signal: AbortSignal;
 }
 
@@ -43,14 +47,27 @@ export async function copyDatabases({ self, signal }: CopyParts, repository: Rep
   await runRestic(repository, ['backup', '--quiet', '--host', self, ...words], signal, backupPieces(signal));
 }
 
-/** Copies the common files and the releases. */
-export async function copyFiles({ self, signal }: CopyParts, repository: Repository): Promise<void> {
+/**
+ * Copies the common files and the releases. Throws `files-unreachable` unless the same mount was there all the time: restic
+ * takes the files of a lost mount for deleted ones.
+ */
+export async function copyFiles(
+  { self, questions, signal }: CopyParts,
+  repository: Repository,
+): Promise<void> {
+  await requireCommonFiles(questions);
   // Unpacked releases are made again from their archives.
   const rest = ['releases', 'sessions'].map((name) => `${paths.applications}/*/${name}`);
   const left = [innerTarget, ...rest].flatMap((path) => ['--exclude', path]);
   const folders = [paths.shared, paths.applications];
   const words = ['--host', self, '--tag', 'files', ...left, ...folders];
-  await runRestic(repository, ['backup', '--quiet', ...words], signal);
+  if (await staysMounted(paths.shared, () => runRestic(repository, ['backup', '--quiet', ...words], signal)))
+    return;
+  throw new MusterError('files-unreachable', {
+    what: 'the backup of the files may be incomplete',
+    why: 'the common files were unmounted meanwhile',
+    next: 'muster backup now',
+  });
 }
 
 /** Copies the binary logs, the decisions and the keys. Only new data are transferred. */

@@ -35,13 +35,13 @@ export async function repositoryOf(parts: RepositoryParts, view: View): Promise<
   return { target: target ?? innerTarget, password, environment: Object.fromEntries(environment) };
 }
 
-/** Without the mount, the backups would be written to the disk below it. */
-async function requireCommonFiles(questions: Questions): Promise<void> {
+/** Throws `files-unreachable` without the mount of the common files. The folder below it is empty, and on this machine's disk. */
+export async function requireCommonFiles(questions: Questions): Promise<void> {
   const { state } = mountSeen(await questions.ask({ kind: 'mount', path: paths.shared }));
   if (state === 'answers') return;
   throw new MusterError('files-unreachable', {
-    what: 'the backups cannot be used now',
-    why: 'they are in the common files, which are not available on this node',
+    what: 'the backups cannot be made or used now',
+    why: 'they need the common files, which are not available on this node',
     next: 'muster status',
   });
 }

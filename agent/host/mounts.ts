@@ -1,4 +1,4 @@
-import { readFile } from 'node:fs/promises';
+import { type FileHandle, open, readFile } from 'node:fs/promises';
 
 /** The fields that muster needs from one line of /proc/self/mountinfo. */
 export interface MountLine {
@@ -47,4 +47,17 @@ export function parseMountPoints(mountinfo: string): string[] {
 export async function mountPointsWithin(realPath: string): Promise<string[]> {
   const points = parseMountPoints(await readFile('/proc/self/mountinfo', 'utf8'));
   return points.filter((point) => point === realPath || point.startsWith(`${realPath}/`));
+}
+
+/** Does some work, and returns whether a folder was on the same mount all the time. */
+export async function staysMounted(folder: string, work: () => Promise<unknown>): Promise<boolean> {
+  // While it is open, no other mount can get the id of its mount.
+  await using before = await open(folder);
+  await work();
+  await using after = await open(folder);
+  return (await mountIdOf(before)) === (await mountIdOf(after));
+}
+
+async function mountIdOf({ fd }: FileHandle): Promise<string | undefined> {
+  return /^mnt_id:\s*(\d+)/m.exec(await readFile(`/proc/self/fdinfo/${String(fd)}`, 'utf8'))?.[1];
 }

@@ -154,8 +154,24 @@ describe('the loss of all machines', () => {
 
   afterAll(async () => lab.close());
 
+  test('no backup counts as complete while the common files are not mounted', async () => {
+    await muster(b1, 'settings', 'set', '--yes', `backup.target=${target}`);
+    await muster(b1, 'backup', 'now');
+    // The agent mounts the files again at once. So they go away in the moment when restic begins.
+    const script =
+      '#!/bin/sh\ncase "$*" in backup*"--tag files"*) umount -l /var/lib/muster/shared;; esac\n/usr/bin/restic.real "$@"';
+    await b1.exec(['mv', '/usr/bin/restic', '/usr/bin/restic.real']);
+    await b1.writeFile('/usr/bin/restic', script);
+    await b1.exec(['chmod', '755', '/usr/bin/restic']);
+    const { stderr } = await b1.exec(['muster', 'backup', 'now'], { reject: false });
+    await b1.exec(['mv', '/usr/bin/restic.real', '/usr/bin/restic']);
+
+    expect(stderr).toContain('the common files were unmounted meanwhile');
+    await eventually('the next backup works', () => muster(b1, 'backup', 'now'), { deadlineMs: restoreMs });
+  });
+
   test('muster restore brings back databases, applications, files and settings on a new machine', async () => {
-    await muster(b1, 'settings', 'set', '--yes', `backup.target=${target}`, 'web.workers=7');
+    await muster(b1, 'settings', 'set', '--yes', 'web.workers=7');
     await b1.exec(['sh', '-c', 'echo photo > /var/lib/muster/shared/photo']);
     await muster(b1, 'backup', 'now');
     await queryServer(b1, 'INSERT INTO shop.ledger (run, n) VALUES (1, 1), (1, 2)');
