@@ -3,7 +3,7 @@ import { alertSettingsOf } from '../../roles/model/alerts.ts';
 import { type Details, hasMark } from '../../roles/model/facts.ts';
 import { paths } from '../../roles/model/paths.ts';
 import type { Clock, Files } from '../../roles/model/ports.ts';
-import { nameOf, type View } from '../../roles/model/view.ts';
+import { isReachable, nameOf, type View } from '../../roles/model/view.ts';
 import type { Journal } from '../runtime/journal.ts';
 import { Problems } from '../runtime/problems.ts';
 import { alertsIn } from './choose.ts';
@@ -87,8 +87,7 @@ export class Alerts {
 
     const report = status(view);
     await this.#ping(view, report, place);
-    const { updateRun } = view;
-    const alerts = alertsIn(report, updateRun !== undefined && updateRun.endedAt === undefined);
+    const alerts = alertsIn(report, isUpdating(view));
     this.#observed = observe(this.#observed, alerts, records, nowMs);
     const due = dueNow(this.#observed, alerts, records, { nowMs, lateMs: place.rank * standInMs });
     if (due.begun.length + due.ended.length > 0 && nowMs >= this.#retryAtMs)
@@ -172,6 +171,12 @@ export class Alerts {
     if (text !== before)
       await this.#parts.files.write(recordsPath, text, { mode: 0o600 }).catch(() => undefined);
   }
+}
+
+/** A run whose node has lost power stays open until the node is back. */
+function isUpdating({ updateRun, nodes }: View): boolean {
+  const runner = nodes.find(({ record }) => record.id === updateRun?.node);
+  return runner !== undefined && isReachable(runner) && updateRun?.endedAt === undefined;
 }
 
 interface Place {

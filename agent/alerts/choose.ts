@@ -1,4 +1,5 @@
 import type { NodeStatus, StatusReport } from '../../coordinator/protocol/cluster.ts';
+import { healingRisk } from '../../roles/model/storage.ts';
 import { problemsOf } from '../api/verdict.ts';
 
 /** A problem that an operator has to know about. */
@@ -43,6 +44,7 @@ export const alertRules: Readonly<Record<string, Rule>> = {
   'many-errors': { afterSeconds: minute },
   'files-away': { afterSeconds: minute, byMaintenance: true },
   'storage-silent': { afterSeconds: 2 * minute, byMaintenance: true },
+  [healingRisk]: { afterSeconds: hour, byMaintenance: true },
   'sessions-failed': { afterSeconds: 2 * minute, each: true },
   'disk-full': { afterSeconds: shortSeconds, each: true },
   'disk-read-only': { afterSeconds: shortSeconds, each: true },
@@ -73,7 +75,7 @@ const brokenRoleSeconds = 5 * minute;
 /**
  * Chooses from the report of `muster status` what an operator has to know. `isUpdating`: muster installs updates now.
  * While it does, or while a drained node is off, consequences for the other nodes are expected. That users get no pages is
- * never expected.
+ * never expected, nor that a node fails which is not drained.
  */
 export function alertsIn({ verdict, risks, nodes }: StatusReport, isUpdating: boolean): readonly Alert[] {
   const isMaintained =
@@ -97,7 +99,7 @@ export function alertsIn({ verdict, risks, nodes }: StatusReport, isUpdating: bo
     const id = each === true ? `${code}: ${next}` : code;
     return [{ id, sentence, next, afterSeconds, isExpected: isMaintained && byMaintenance === true }];
   });
-  return [...outage, ...nodes.flatMap((node) => nodeAlerts(node, isUpdating)), ...found];
+  return [...outage, ...nodes.flatMap(nodeAlerts), ...found];
 }
 
 /** What can be wrong with a node. The later ones include the earlier ones, which have not ended then. */
@@ -120,7 +122,7 @@ const nodeLevels = [
   },
 ] as const;
 
-function nodeAlerts(node: NodeStatus, isUpdating: boolean): Alert[] {
+function nodeAlerts(node: NodeStatus): Alert[] {
   const problems = problemsOf(node);
   const { verdict, drained, id } = node;
   if (problems.length === 0 || verdict === 'left' || verdict === 'suspect') return [];
@@ -130,6 +132,6 @@ function nodeAlerts(node: NodeStatus, isUpdating: boolean): Alert[] {
     sentence: `${problems.join('; ')}.`,
     next: next(node),
     afterSeconds,
-    isExpected: level < current || drained || isUpdating,
+    isExpected: level < current || drained,
   }));
 }

@@ -199,8 +199,8 @@ describe('two nodes', () => {
       await publishUpdates(node, '+lab1', ['haproxy']);
       await during(node, `echo 'DPkg::Pre-Invoke { "false"; };' >${broken}`, `rm ${broken}`);
     }
-    await b1.exec(['muster', 'upgrade', '--packages', '--yes'], { reject: false });
-    await expectAlerts(1, /updates are not installed on all nodes/);
+    await muster(b1, 'settings', 'set', '--yes', 'updates.window=00:00-00:00');
+    await expectAlerts(5, /updates are not installed on all nodes/);
     for (const { name } of nodes) await muster(b1, 'node', 'undrain', name);
   });
 

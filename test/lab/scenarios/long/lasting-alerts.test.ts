@@ -81,6 +81,10 @@ beforeAll(async () => {
   const film = `of=${applicationPaths('shop').shared}/film`;
   await b1.exec(['dd', 'if=/dev/zero', film, 'bs=1M', 'count=1000']);
   await breakCertificates(b1);
+  const bricks =
+    'type filter hook input priority 10; iifname host0 tcp dport 49152-49251 reject with tcp reset';
+  await b3.exec(['nft', `table ip bricks { chain faults { ${bricks}; }; }`]);
+  await b1.writeFile(`${applicationPaths('shop').shared}/late`, 'b3 does not get this');
   expect((await hostedPage(vip, host, '/?mail')).text).toBe('sent');
   for (const node of nodes) {
     await node.writeFile('/etc/muster/vip-hook', '#!/bin/sh\necho the provider refuses >&2\nexit 1\n');
@@ -118,6 +122,7 @@ test.concurrent.each([
   /On b2, only \d+ MiB of \d+ MiB are free/,
   /could not be restored and checked/,
   /The backup fails/,
+  /Some copies of the common files lack changes/,
   /On b2, the disk at \S+ will be full/,
 ])('muster sends %s', { timeout: 2 * deadlineMs }, async (sentence) => {
   expect((await hook?.until(sentence, deadlineMs))?.next).toMatch(/\w/);

@@ -91,10 +91,10 @@ describe('alerts', () => {
       alerts: ['disk-full: muster status 15'],
     },
     {
-      name: 'muster installs updates',
+      name: 'muster installs updates, and a node that is not drained fails',
       part: { risks: [risk('store-not-writable')], nodes: [{ ...node, verdict: 'unreachable' }] },
       isUpdating: true,
-      alerts: [],
+      alerts: ['node naaaaaaaaaaaa 15'],
     },
   ])('when $name: $alerts', ({ part, isUpdating = false, alerts }) => {
     expect(sent(alertsIn(report(part), isUpdating))).toEqual(alerts);
