@@ -7,6 +7,7 @@ export const Action = z.discriminatedUnion('does', [
   z.strictObject({ does: z.enum(['drain', 'undrain', 'switchover']), node: NodeName }),
   z.strictObject({ does: z.literal('rollback'), application: ApplicationName, release: ReleaseId }),
   z.strictObject({ does: z.enum(['pause', 'resume', 'abort']), application: ApplicationName }),
+  z.strictObject({ does: z.enum(['stop', 'start']), application: ApplicationName }),
   z.strictObject({ does: z.literal('purge'), site: Domain }),
   z.strictObject({ does: z.enum(['backup', 'verify']) }),
 ]);

@@ -48,6 +48,19 @@ export function commandOf(action: Action): Command {
         title: `${rolloutChanges[action.does].title} the rollout of ${action.application}`,
         effect: rolloutChanges[action.does].effect,
       };
+    case 'stop':
+      return {
+        words: ['app', 'stop', action.application],
+        title: `Stop ${action.application}`,
+        effect:
+          'All visitors will get the maintenance page, and cron jobs and workers will end, until you start it again.',
+      };
+    case 'start':
+      return {
+        words: ['app', 'start', action.application],
+        title: `Start ${action.application}`,
+        effect: 'Visitors will get its pages again, and cron jobs and workers will continue.',
+      };
     case 'purge':
       return {
         words: ['cache', 'purge', '--prefix', action.site],

@@ -41,6 +41,7 @@ interface RowParts {
 
 function Row({ application, now, act }: RowParts): VNode {
   const { name, preview, current, releases, failed } = application;
+  const isStopped = application.closure?.state === 'stopped';
   // Browsers know a preview only by its link.
   const domains = preview === undefined ? application.domains : [];
   const active = releases.find(({ id }) => id === current);
@@ -68,6 +69,7 @@ function Row({ application, now, act }: RowParts): VNode {
       <td>
         {current ?? 'none'}
         {active === undefined ? null : <small>{ago(new Date(active.at), now)}</small>}
+        {isStopped ? <small class="problem">stopped: visitors get the maintenance page</small> : null}
         {failed === undefined ? null : (
           <small class="problem">
             {failed.release} failed: {failed.why}
@@ -89,6 +91,12 @@ function Row({ application, now, act }: RowParts): VNode {
             {domains.length === 1 ? <span class="hidden"> of {site}</span> : null}
           </ActionButton>
         ))}
+        {current === undefined || preview !== undefined ? null : (
+          <ActionButton act={act} action={{ does: isStopped ? 'start' : 'stop', application: name }}>
+            {isStopped ? 'Start' : 'Stop'}
+            <span class="hidden"> {name}</span>
+          </ActionButton>
+        )}
       </td>
     </tr>
   );

@@ -140,6 +140,11 @@ test('a rollout is paused, resumed and aborted, a release is taken back, and the
   await act(/^Purge cache/, `cache purge --prefix ${sampleHost}`);
 });
 
+test('an application is stopped and started', async () => {
+  await act(/^Stop shop/, 'app stop shop');
+  await act(/^Start shop/, 'app start shop');
+});
+
 test('a backup is made and checked', async () => {
   await act(/^Back up now/, 'backup now');
   await act(/^Check the last backup/, 'backup verify');
