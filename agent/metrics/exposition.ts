@@ -1,5 +1,5 @@
 import type { StatusReport } from '../../coordinator/protocol/cluster.ts';
-import { isReachable, type View } from '../../roles/model/view.ts';
+import { isReachable, selfOf, type View } from '../../roles/model/view.ts';
 import type { Measured } from './measure.ts';
 
 type Labels = Readonly<Record<string, string>>;
@@ -44,6 +44,7 @@ function clusterMetrics({ version, verdict, risks, decisions, nodes }: StatusRep
       help: 'The number of risks in muster status, by code.',
       samples: [...codes].map(([code, all]) => [{ code }, all.length]),
     },
+    one('muster_shared_addresses', 'The shared addresses that this node holds.', self?.holds?.length ?? 0),
     one('muster_decisions_writable', 'Whether decisions can be changed now.', Number(decisions.writable)),
     {
       name: 'muster_node_reachable',
@@ -72,7 +73,9 @@ function machineMetrics({ loadPerCore, memory, disk }: Measured, own: OwnUse): r
   ];
 }
 
-function serviceMetrics({ nodes }: View, measured: Measured): readonly Metric[] {
+function serviceMetrics(view: View, measured: Measured): readonly Metric[] {
+  const { nodes } = view;
+  const { web, storage } = selfOf(view).facts?.details ?? {};
   const { traffic, cacheAnswers, pool, database, lagSeconds } = measured;
   return [
     one('muster_balancer_requests_total', 'The requests of clients to this balancer.', traffic?.requests),
@@ -104,6 +107,12 @@ function serviceMetrics({ nodes }: View, measured: Measured): readonly Metric[] 
     one('muster_database_slow_queries_total', 'The slow ones of these statements.', database?.slow),
     one('muster_database_connections', 'The present connections to MariaDB.', database?.connections),
     one('muster_database_lag_seconds', 'How far this replica is behind the primary.', lagSeconds),
+    one('muster_web_workers', 'The most pages that PHP runs at a time.', web && Number(web['workers'] ?? 0)),
+    one(
+      'muster_storage_behind_files',
+      'About how many changed files other copies lack.',
+      storage && Number(storage['missing'] ?? 0),
+    ),
   ];
 }
 
