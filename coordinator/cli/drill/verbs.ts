@@ -17,6 +17,9 @@ export interface DrillOptions extends Consent {
 /** Each probe sends a request this often. So no wait is measured as shorter than this. */
 const everyMs = 200;
 
+/** The confirmed writes are looked up at every tenth request. */
+const countEvery = 10;
+
 /** A node that is back copies the writes and the files that it has missed. */
 const healSeconds = 300;
 
@@ -86,8 +89,13 @@ async function drillNode(
   const probes = new Probes(ask, nowMs, everyMs);
   const [damage, done] = [new AbortController(), new AbortController()];
   const measuring = (async (): Promise<void> => {
-    while (!done.signal.aborted && !context.signal.aborted) {
+    for (let turn = 1; !done.signal.aborted && !context.signal.aborted; turn += 1) {
       probes.send();
+      if (turn % countEvery === 0)
+        void probes.countWrites().then(
+          ({ lost }) => lost > 0 && damage.abort(),
+          () => undefined,
+        );
       if (probes.lostSession || probes.worst().ms > maxWait * 1_000) damage.abort();
       await context.operator.pause(everyMs);
     }
