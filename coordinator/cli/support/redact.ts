@@ -7,7 +7,7 @@ const secrets: readonly (readonly [RegExp, string])[] = [
   // The account, the path and the query of a URL. The path of a webhook is its password.
   [/\b([a-z][a-z\d+]{0,20}:\/\/)(?:[^\s"]{0,500}@)?([^\s/"@?]+)(?:(\/)(?=[\s"]|$)|[/?][^\s"]+)?/gi, '$1$2$3'],
   [
-    /((?:password|passwd|pwd|pass|secret|token|key)["']?\s?[=:]\s?)(?:\\?"[^"]*"|'[^']*'|[^\s,"]+)/gi,
+    /((?:password|passwd|pwd|pass|secret|token|key)["']?\s?(?:=>|[=:])\s?)(?:\\?"[^"]*"|'[^']*'|[^\s,"]+)/gi,
     `$1"${removed}"`,
   ],
   [/(identified (?:by|via|with) |authorization: |--password |password\().*/gi, `$1${removed}`],
