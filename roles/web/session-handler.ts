@@ -190,7 +190,7 @@ final class SessionHandler implements \SessionHandlerInterface, \SessionUpdateTi
     {
         $key = $this->keyOf($id);
         $sealed = $this->newest($key, $this->common?->copies($key) ?? [])[1];
-        if ($sealed !== null) return $sealed;
+        if ($sealed !== null) return $sealed === self::ENDED ? '' : $sealed;
         $isOver = time() > $this->from + (int) ini_get('session.gc_maxlifetime');
         if ($isOver || preg_match('/^[a-zA-Z0-9,-]{1,200}$/D', $id) !== 1) return '';
         $name = ini_get('memcached.sess_prefix') . $id;
