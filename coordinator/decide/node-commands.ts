@@ -74,8 +74,19 @@ export function drainNode(view: View, snapshot: Snapshot, node: NodeView, draine
   return {
     id: drained ? 'node.drained' : 'node.undrained',
     transaction: ifUnchanged(snapshot, { put: encode({ nodes: [after] }) }),
-    sentences: [drained ? `${name} is drained: it gets no new requests` : `${name} gets requests again`],
+    sentences: [
+      drained
+        ? `${name} is drained: it gets no new requests${healingNote(view, node)}`
+        : `${name} gets requests again`,
+    ],
   };
+}
+
+/** A drained node still stores files. But operators drain a node before they switch it off. */
+function healingNote({ nodes, storage }: View, { record }: NodeView): string {
+  const isHealing = nodes.some(({ facts }) => facts?.details?.storage?.['backlog'] === 'some');
+  if (!isHealing || storage?.bricks.includes(record.id) !== true) return '';
+  return '; do not switch it off yet: some files lack a copy, and muster status shows how many';
 }
 
 /** `node set NODE --domain NAME`. Null removes the node from its failure domain. */
