@@ -5,16 +5,13 @@ import { type PlaceInput, placeableRoles } from '../coordinator/decide/place-inp
 import {
   type DoctorReport,
   type PlanReport,
-  type SettingsReport,
   type StatusReport,
   schemaVersion,
   type TokenPlace,
 } from '../coordinator/protocol/cluster.ts';
 import type { DecisionsCopy } from '../coordinator/protocol/decisions-copy.ts';
 import type { DecisionSet } from '../coordinator/store/codec.ts';
-import { keyOf } from '../coordinator/store/keys.ts';
 import { passOn } from '../coordinator/store/pass-on.ts';
-import { joinSettings } from '../coordinator/store/settings.ts';
 import type { DecisionSource } from '../coordinator/store/source.ts';
 import { type CommandId, commandMark } from '../roles/model/command.ts';
 import { MusterError } from '../roles/model/errors.ts';
@@ -53,6 +50,7 @@ import { inspectToken, listTokens } from './identity/tokens.ts';
 import type { ApplicationHandle } from './leader/operator/app-decider.ts';
 import { createDecider } from './leader/operator/create-decider.ts';
 import type { Decider } from './leader/operator/decider.ts';
+import { settingsReport } from './leader/operator/settings-report.ts';
 import { logsHandle } from './logs/logs-handle.ts';
 import type { DuplicateIdentity } from './membership/duplicate-identity.ts';
 import type { Gossip } from './membership/join-gossip.ts';
@@ -222,14 +220,6 @@ async function plan(parts: HandleParts): Promise<PlanReport> {
         diff: await diffOf(parts.files, step),
       })),
     ),
-  };
-}
-
-function settingsReport(known: DecisionSet): SettingsReport {
-  return {
-    schemaVersion,
-    revision: known.revisions[keyOf('settings')] ?? 0,
-    settings: joinSettings(known),
   };
 }
 

@@ -6,6 +6,7 @@ import type { DecisionSource } from '../coordinator/store/source.ts';
 import type { Assignment } from '../roles/model/assignment.ts';
 import type { Facts } from '../roles/model/facts.ts';
 import type { NodeId, NodeRecord } from '../roles/model/node.ts';
+import { settingsRolloutOf } from '../roles/model/settings-rollout.ts';
 import { type NodeView, type Verdict, type View, viewedKinds } from '../roles/model/view.ts';
 import { Settings } from '../roles/registry.ts';
 import type { NodeConfig } from './identity/node-files.ts';
@@ -81,17 +82,17 @@ function withoutOwn(assignments: DecisionSet['assignments'], self: NodeId): Deci
   return { ...assignments, [self]: { roles: [], why: {} } };
 }
 
-function lastGoodSettings({
-  journal,
-}: ViewSourceParts): (known: Pick<DecisionSet, 'settings' | 'updates' | 'sections'>) => Settings {
+function lastGoodSettings({ journal, config }: ViewSourceParts): (known: DecisionSet) => Settings {
   let good = Settings.parse({});
   const problems = new Problems(journal);
   let last: readonly unknown[] = [];
   return (known) => {
-    const stored = [known.settings, known.updates, ...Object.values(known.sections)];
+    const rollout = settingsRolloutOf(known);
+    const first = rollout?.node === config.nodeId ? { web: rollout.web } : {};
+    const stored = [known.settings, known.updates, first.web, ...Object.values(known.sections)];
     if (stored.length === last.length && stored.every((value, index) => value === last[index])) return good;
     last = stored;
-    const parsed = Settings.safeParse(joinSettings(known));
+    const parsed = Settings.safeParse({ ...joinSettings(known), ...first });
     if (parsed.success) {
       good = parsed.data;
       problems.over();

@@ -11,7 +11,6 @@ import type {
   DoctorReport,
   HeardReport,
   PlanReport,
-  SettingsReport,
   TokenPlace,
 } from '../../coordinator/protocol/cluster.ts';
 import type {
@@ -25,6 +24,7 @@ import type { DecisionsCopy } from '../../coordinator/protocol/decisions-copy.ts
 import type { HistoryRange, HistoryReport, TrafficReport } from '../../coordinator/protocol/history.ts';
 import type { PeerAnswer, PeerPlace, PeerRequest } from '../../coordinator/protocol/peer-client.ts';
 import type { RejoinReport } from '../../coordinator/protocol/rejoin.ts';
+import type { SettingsReport } from '../../coordinator/protocol/settings.ts';
 import type { UpgradeReport, UpgradeTask } from '../../coordinator/protocol/upgrade.ts';
 import type { SignedTombstone } from '../../roles/model/admission.ts';
 import type { DatabaseName } from '../../roles/model/app-database.ts';

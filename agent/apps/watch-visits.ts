@@ -1,6 +1,7 @@
 import type { Application, ApplicationName } from '../../roles/model/application.ts';
 import type { Clock, Random } from '../../roles/model/ports.ts';
 import { applicationFor, rolloutOf } from '../../roles/model/rollout.ts';
+import { settingsRolloutOf } from '../../roles/model/settings-rollout.ts';
 import { selfOf, type View } from '../../roles/model/view.ts';
 import { visitDetails } from '../../roles/model/visits.ts';
 import type { OwnFacts } from '../membership/own-facts.ts';
@@ -51,7 +52,7 @@ export async function watchVisits(
     run: async () => {
       const view = parts.view();
       if (view === undefined) return false;
-      const compared = new Map(comparedOn(view).map((one) => [keyOf(one), one]));
+      const compared = new Map(comparedOn(view).map((one) => [keyOf(view, one), one]));
       for (const [key, { stop }] of watches) {
         if (compared.has(key)) continue;
         stop.abort();
@@ -73,14 +74,15 @@ export async function watchVisits(
   stop();
 }
 
-/** The applications on this node whose releases are compared now. */
+/** The applications on this node whose releases or settings are compared now. */
 function comparedOn(view: View): readonly Application[] {
   if (!selfOf(view).roles.includes('web')) return [];
+  if (settingsRolloutOf(view) !== undefined) return view.applications ?? [];
   return (view.applications ?? []).filter((one) => (rolloutOf(view, one)?.nodes.length ?? 0) > 0);
 }
 
-function keyOf({ name, attempts }: Application): string {
-  return `${name} ${String(attempts)}`;
+function keyOf(view: View, { name, attempts }: Application): string {
+  return `${name} ${String(attempts)} ${settingsRolloutOf(view)?.since ?? ''}`;
 }
 
 async function count(counter: VisitCounter, lines: AsyncIterable<string>): Promise<void> {

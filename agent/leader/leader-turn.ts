@@ -13,6 +13,7 @@ import type { FailedRole, Placeable } from '../../coordinator/decide/place-input
 import { endPreviews } from '../../coordinator/decide/previews.ts';
 import { placeRedis } from '../../coordinator/decide/redis.ts';
 import { separateSessions } from '../../coordinator/decide/session-stores.ts';
+import { continueSettingsRollout } from '../../coordinator/decide/settings-rollout.ts';
 import { keepStorage } from '../../coordinator/decide/storage.ts';
 import { tidy } from '../../coordinator/decide/tidy.ts';
 import { startUpdates } from '../../coordinator/decide/updates.ts';
@@ -77,6 +78,7 @@ function decide(parts: LeaderParts, view: View, snapshot: Snapshot): readonly Ch
     ...deaths(view, snapshot, silence, now()),
     ...renewals(snapshot, now()),
     ...applications(view, snapshot, now()),
+    ...continueSettingsRollout(view, snapshot, now()),
     ...endPreviews(snapshot, now()),
     ...assignUsers(view, snapshot),
     ...placeRedis(view, snapshot),

@@ -77,3 +77,4 @@ export const roleWords = [
 /** The same limits as in the API contract. */
 export const mostTokenUses = 1_000;
 export const mostTokenMinutes = 7 * 24 * 60;
+export const longestCanarySeconds = 86_400;

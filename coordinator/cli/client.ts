@@ -21,9 +21,6 @@ import {
   type PurgeRequest,
   RemovalReport,
   type RoleChange,
-  type SettingsChange,
-  SettingsReport,
-  SettingsSchemaReport,
   StatusReport,
   type TokenInspection,
   TokenReport,
@@ -35,6 +32,7 @@ import type { HttpRequest } from '../protocol/http.ts';
 import { type LogsQuery, logsPath } from '../protocol/logs.ts';
 import { ClusterPlanReport, type DomainChange, WhyReport } from '../protocol/placement.ts';
 import { RejoinReport, type RejoinRequest } from '../protocol/rejoin.ts';
+import { type SettingsChange, SettingsReport, SettingsSchemaReport } from '../protocol/settings.ts';
 import { type AlertsClient, alertsClient } from './alert/client.ts';
 import { type ApplicationClient, applicationClient } from './app/client.ts';
 import { type BackupsClient, backupsClient } from './backup/client.ts';

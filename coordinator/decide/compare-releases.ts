@@ -25,15 +25,20 @@ const slowMs = 25;
 /** The median of fewer requests says nothing. */
 const enoughRequests = 20;
 
-/**
- * Compares the new release with the former one on the other nodes during the same time. Returns the evidence if the new
- * one is worse. `isWarm`: false in the first seconds, while PHP still compiles the pages. Then only errors count.
- * `visitors`: the share of the visitors, in percent, who get the new release. By default, each node has the same share.
- */
+interface Comparison {
+  /** False in the first seconds, while PHP still compiles the pages. Then only errors count. */
+  readonly isWarm: boolean;
+  /** The share of the visitors, in percent, who get the new release. By default, each node has the same share. */
+  readonly visitors?: number | undefined;
+  /** What differs between the nodes. */
+  readonly changed?: 'release' | 'settings';
+}
+
+/** Compares the new release with the former one on the other nodes during the same time. Returns the evidence if it is worse. */
 export function whyWorse(
   fresh: readonly NodeVisits[],
   former: readonly NodeVisits[],
-  { isWarm, visitors }: { readonly isWarm: boolean; readonly visitors?: number | undefined },
+  { isWarm, visitors, changed = 'release' }: Comparison,
 ): string | undefined {
   const [now, before] = [sumOf(fresh), sumOf(former)];
   const share = before.requests === 0 ? 0 : before.failed / before.requests;
@@ -42,7 +47,7 @@ export function whyWorse(
   const names = fresh.map(({ node }) => node).join(', ');
   if (now.failed > chance && now.failed - expected >= leastDifference * now.requests) {
     const example = fresh.find((one) => one.example !== '')?.example ?? '';
-    return `${errorsOf(now)} on ${names} failed, and ${errorsOf(before)} of the former release on the other nodes${example === '' ? '' : `: ${example}`}`;
+    return `${errorsOf(now)} on ${names} failed, and ${errorsOf(before)} of the former ${changed} on the other nodes${example === '' ? '' : `: ${example}`}`;
   }
   if (!isWarm || fresh.length === 0) return undefined;
   // A visitor stays on one node. So the number of visitors says what the new release should have got, not their requests.
@@ -53,7 +58,7 @@ export function whyWorse(
   const [fastest, slowest] = [medians(fresh).at(0), medians(former).at(-1)];
   if (fastest === undefined || slowest === undefined) return undefined;
   if (fastest < slowest * slowFactor || fastest < slowest + slowMs) return undefined;
-  return `half of the requests on ${names} took longer than ${String(fastest)} ms, and ${String(slowest)} ms with the former release on the other nodes`;
+  return `half of the requests on ${names} took longer than ${String(fastest)} ms, and ${String(slowest)} ms with the former ${changed} on the other nodes`;
 }
 
 function sumOf(all: readonly NodeVisits[]): Pick<Visits, 'requests' | 'failed'> {

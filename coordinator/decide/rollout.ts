@@ -9,13 +9,13 @@ import { visitsOn } from '../../roles/model/visits.ts';
 import { type NodeVisits, whyWorse } from './compare-releases.ts';
 
 /** A reload of Apache takes seconds. */
-const switchMs = 60_000;
+const defaultDeadlineSeconds = 60;
 /** The time for a health check of a web node that was not ready when all others made theirs. */
 const proveMs = 90_000;
 /** A smaller batch would only make the deploy longer. So up to four web nodes need one batch after the first node. */
 const smallestBatch = 3;
 /** After this time PHP has compiled the pages that visitors use. */
-const warmUpMs = 5_000;
+export const warmUpMs = 5_000;
 
 /**
  * What a rollout does next. `waits`: nothing. `goes on`: stores the rollout. `fails`: the release ends, and its nodes
@@ -32,11 +32,8 @@ const waits: Stage = { kind: 'waits' };
 /** By default, a deploy is a few seconds longer than without a rollout. */
 const defaultCanarySeconds = 5;
 
-/** The wishes of the operator for the first node. */
-export interface Canary {
-  readonly canarySeconds?: number | undefined;
-  readonly visitors?: number | undefined;
-}
+/** The wishes of the operator for a rollout. */
+export type Canary = Partial<Pick<Rollout, 'canarySeconds' | 'visitors' | 'batch' | 'deadlineSeconds'>>;
 
 /**
  * The rollout of a new release. Undefined if all web nodes get it at once: for a first release, if the operator wants it
@@ -45,14 +42,13 @@ export interface Canary {
 export function newRollout(
   view: View,
   { current, next }: Application,
-  { canarySeconds = defaultCanarySeconds, visitors }: Canary = {},
+  { canarySeconds = defaultCanarySeconds, ...wishes }: Canary = {},
 ): Rollout | undefined {
   // The versions that know previews also know shares of visitors.
-  const mark = visitors === undefined ? rolloutMark : previewMark;
+  const mark = wishes.visitors === undefined ? rolloutMark : previewMark;
   const isKnown = view.nodes.every(({ verdict, facts }) => verdict === 'left' || hasMark(facts, mark));
   if (current === undefined || next === undefined || canarySeconds === 0 || !isKnown) return undefined;
-  const share = visitors === undefined ? {} : { visitors };
-  return { attempt: next.attempt, canarySeconds, ...share, nodes: [], since: next.since };
+  return { attempt: next.attempt, canarySeconds, ...wishes, nodes: [], since: next.since };
 }
 
 /**
@@ -76,7 +72,9 @@ export function nextStage(view: View, application: Application, rollout: Rollout
   if (rollout.nodes.length === 0) {
     if (rollout.paused) return waits;
     const first = firstNode(view, application, serving);
-    return first === undefined ? { kind: 'ends' } : toNodes([first.record.id]);
+    if (first !== undefined) return toNodes([first.record.id]);
+    const why = 'it cannot go to a share of the visitors: this needs two web nodes that run both releases';
+    return rollout.visitors === undefined ? { kind: 'ends' } : { kind: 'fails', why };
   }
 
   const updated = updatedNodes(view, rollout);
@@ -96,7 +94,8 @@ export function nextStage(view: View, application: Application, rollout: Rollout
   const awaited =
     rollout.servedSince === undefined ? updated : serving.filter((one) => updated.includes(one));
   const late = awaited.filter((node) => applicationOn(node, name).serves !== release);
-  if (late.length > 0) return waitedMs < switchMs ? waits : tooLate('the switch', late);
+  const deadlineMs = (rollout.deadlineSeconds ?? defaultDeadlineSeconds) * 1_000;
+  if (late.length > 0) return waitedMs < deadlineMs ? waits : tooLate('the switch', late);
   if (rollout.servedSince === undefined) {
     const first = namesOf(view, rollout.nodes);
     return {
@@ -115,10 +114,19 @@ export function nextStage(view: View, application: Application, rollout: Rollout
   if (unproved.length > 0) {
     return waitedMs < canaryMs + proveMs ? waits : tooLate('the health check', unproved);
   }
-  const batch = Math.max(smallestBatch, Math.ceil(serving.length / 2));
-  return rest.length <= batch
-    ? { kind: 'ends' }
-    : toNodes(rest.slice(0, batch).map(({ record }) => record.id));
+  const size = rollout.batch ?? Math.max(smallestBatch, Math.ceil(serving.length / 2));
+  const batch = nextBlock(view, rollout, rest).slice(0, size);
+  return batch.length === rest.length ? { kind: 'ends' } : toNodes(batch.map(({ record }) => record.id));
+}
+
+/** The remaining nodes of one failure domain, first of the one that has begun. Nodes without a domain are one block. */
+function nextBlock(
+  { domains = {} }: View,
+  { nodes }: Rollout,
+  rest: readonly NodeView[],
+): readonly NodeView[] {
+  const blocks = Map.groupBy(rest, ({ record }) => domains[record.id]);
+  return blocks.get(domains[nodes.at(-1) ?? '']) ?? [...blocks.values()][0] ?? [];
 }
 
 function tooLate(what: string, nodes: readonly NodeView[]): Stage {
@@ -152,7 +160,7 @@ function firstNode(view: View, application: Application, serving: readonly NodeV
 }
 
 /** What these nodes have counted for one release. */
-function visitsOf(nodes: readonly NodeView[], name: string, release: string): readonly NodeVisits[] {
+export function visitsOf(nodes: readonly NodeView[], name: string, release: string): readonly NodeVisits[] {
   return nodes.flatMap((node): NodeVisits[] => {
     const visits = visitsOn(node, name);
     return visits?.release === release ? [{ ...visits, node: node.record.name }] : [];

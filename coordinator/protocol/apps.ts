@@ -11,7 +11,7 @@ import {
 import { longestPauseSeconds } from '../../roles/model/closure.ts';
 import { NodeId } from '../../roles/model/node.ts';
 import { longestPreviewSeconds } from '../../roles/model/preview.ts';
-import { longestCanarySeconds } from '../../roles/model/rollout.ts';
+import { longestCanarySeconds, Rollout } from '../../roles/model/rollout.ts';
 import { schemaVersion } from './cluster.ts';
 
 /** One release, as shown to the operator. */
@@ -134,13 +134,13 @@ export type ArchiveReport = z.infer<typeof ArchiveReport>;
 
 /**
  * The body of `POST /v1/apps/<name>/releases`: starts the deploy of a release. `canarySeconds`: how long one node serves it
- * before the others do. 0: all nodes get it at once. `visitors`: the share of the visitors, in percent, who get it in this time.
+ * before the others do. 0: all nodes get it at once. `Rollout` describes the other fields.
  */
 export const ReleaseOrder = z.strictObject({
   facts: ReleaseFacts,
   from: NodeId,
   canarySeconds: z.int().min(0).max(longestCanarySeconds).exactOptional(),
-  visitors: z.int().min(1).max(99).exactOptional(),
+  ...Rollout.pick({ visitors: true, batch: true, deadlineSeconds: true }).shape,
 });
 export type ReleaseOrder = z.infer<typeof ReleaseOrder>;
 

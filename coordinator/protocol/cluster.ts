@@ -104,32 +104,6 @@ export const PlanReport = z.strictObject({
 });
 export type PlanReport = z.infer<typeof PlanReport>;
 
-/** `GET /v1/settings`, and the answer of `PUT /v1/settings`. `settings` has all defaults filled in. */
-export const SettingsReport = z.strictObject({
-  schemaVersion: z.literal(schemaVersion),
-  /** For compare-and-swap: a change contains the revision that it is based on. */
-  revision: z.number(),
-  settings: z.record(z.string(), z.unknown()),
-});
-export type SettingsReport = z.infer<typeof SettingsReport>;
-
-/** `GET /v1/settings/schema`: the settings as JSON Schema, with a description of each key. */
-export const SettingsSchemaReport = z.strictObject({
-  schemaVersion: z.literal(schemaVersion),
-  schema: z.record(z.string(), z.unknown()),
-});
-export type SettingsSchemaReport = z.infer<typeof SettingsSchemaReport>;
-
-/**
- * The body of `PUT /v1/settings`. It contains all settings and is parsed strictly. Invalid input changes nothing.
- * With `dry-run=1` the settings are only checked, and returned with all defaults filled in.
- */
-export const SettingsChange = z.strictObject({
-  revision: z.number(),
-  settings: z.record(z.string(), z.unknown()),
-});
-export type SettingsChange = z.infer<typeof SettingsChange>;
-
 /** `GET /v1/nodes/<id or name>`: all known data of one node. */
 export const NodeReport = z.strictObject({
   schemaVersion: z.literal(schemaVersion),

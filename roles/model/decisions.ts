@@ -16,6 +16,7 @@ import { NodeId, NodeRecord } from './node.ts';
 import { Preview } from './preview.ts';
 import { Rollout } from './rollout.ts';
 import { Sealed, SecretName } from './sealed.ts';
+import { SettingsRollout } from './settings-rollout.ts';
 import { StorageDecision } from './storage.ts';
 import { TokenRecord } from './token.ts';
 import { UpdateRun, UpdateSettings } from './updates.ts';
@@ -65,6 +66,8 @@ export const kinds = {
   updates: { path: 'updates', schema: UpdateSettings },
   /** Later sections of the settings by name, for the same reason. The schemas are in roles/registry.ts. */
   sections: { path: 'sections/', schema: z.unknown(), id: z.string() },
+  /** New settings that one web node uses first. */
+  settingsRollout: { path: 'settings-rollout', schema: SettingsRollout },
   updateRun: { path: 'update-run', schema: UpdateRun },
   /** The node that holds the leader lease. The key is bound to that lease. */
   leader: { path: 'leader', schema: z.strictObject({ node: NodeId }) },

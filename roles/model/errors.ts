@@ -12,6 +12,7 @@ export const errorCodes = {
   'files-unreachable': { retryable: true },
   'settings-invalid': { retryable: false },
   'settings-changed': { retryable: true },
+  'settings-reverted': { retryable: false },
   'request-invalid': { retryable: false },
   'not-found': { retryable: false },
   'not-allowed': { retryable: false },

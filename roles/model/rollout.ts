@@ -24,6 +24,10 @@ export const Rollout = z.object({
   canarySeconds: z.int().min(1).max(longestCanarySeconds),
   /** The share of the visitors, in percent, who get the release while only the first node serves it. Absent: no limit. */
   visitors: z.int().min(1).max(99).exactOptional(),
+  /** The most nodes that get the release at a time, after the first one. Absent: half of them, and at least three. */
+  batch: z.int().min(1).exactOptional(),
+  /** How long a node may take to switch. Absent: a minute. */
+  deadlineSeconds: z.int().min(1).max(longestCanarySeconds).exactOptional(),
   /** The nodes that serve the release, in the order in which they got it. Empty until all nodes have checked its health. */
   nodes: z.array(NodeId),
   /** When the last of these nodes were added. */

@@ -36,6 +36,7 @@ export const viewedKinds = [
   'cache',
   'applications',
   'rollouts',
+  'settingsRollout',
   'closures',
   'previews',
   'applicationUsers',

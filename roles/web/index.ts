@@ -4,6 +4,7 @@ import { debianReleases, ownDebian } from '../model/debian-releases.ts';
 import { fingerprint } from '../model/fingerprint.ts';
 import { listen } from '../model/listen.ts';
 import { redisInstances } from '../model/redis.ts';
+import { settingsRolloutOf } from '../model/settings-rollout.ts';
 import { selfOf } from '../model/view.ts';
 import type { Role } from '../role.ts';
 import { phpFilePaths, phpServices, stagesInForce } from './application-php.ts';
@@ -101,6 +102,10 @@ export const web: Role<WebSettings> = {
       }),
     );
   },
-  applied: ({ view, settings, observed }) =>
-    joinRevisions(fingerprint(allFilesOf(view, settings, observed)), ...databasesInUse(view, observed)),
+  applied: (input) => {
+    const { view, settings, observed } = input;
+    const hasLoaded = settingsRolloutOf(view)?.node === view.self && plan(input).length === 0;
+    const files = fingerprint(allFilesOf(view, settings, observed));
+    return joinRevisions(files, hasLoaded ? fingerprint(settings) : '', ...databasesInUse(view, observed));
+  },
 };

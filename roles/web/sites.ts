@@ -16,6 +16,7 @@ import { visitedDomains } from '../model/preview.ts';
 import { redisMemory, redisUnit } from '../model/redis.ts';
 import { runnableOn } from '../model/requirements.ts';
 import { applicationFor, chosenDomains, hasChosen, rolloutOf } from '../model/rollout.ts';
+import { settingsRolloutOf } from '../model/settings-rollout.ts';
 import type { View } from '../model/view.ts';
 import { type WritablePaths, writableSeen } from './release-links.ts';
 
@@ -86,7 +87,9 @@ export function sitesOf(view: View, observed: Observed): readonly Site[] | undef
   const debian = ownDebian(view);
   const sites: Site[] = [];
   const compared = new Set(
-    (view.applications ?? []).filter((one) => rolloutOf(view, one) !== undefined).map(({ name }) => name),
+    (view.applications ?? [])
+      .filter((one) => (settingsRolloutOf(view) ?? rolloutOf(view, one)) !== undefined)
+      .map(({ name }) => name),
   );
   for (const application of applicationsOf(view)) {
     const unpacked = unpackedOf(observed, application);

@@ -5,13 +5,8 @@ import { statusReport } from '../../agent/api/status.ts';
 import { whyReport } from '../../agent/api/why.ts';
 import type { Client } from '../../coordinator/cli/client.ts';
 import { nodeNamed } from '../../coordinator/decide/node-commands.ts';
-import {
-  type ChangeReport,
-  type NodeReport,
-  type SettingsChange,
-  type SettingsReport,
-  schemaVersion,
-} from '../../coordinator/protocol/cluster.ts';
+import { type ChangeReport, type NodeReport, schemaVersion } from '../../coordinator/protocol/cluster.ts';
+import { type SettingsChange, type SettingsReport } from '../../coordinator/protocol/settings.ts';
 import { devicesIn } from '../../roles/model/devices.ts';
 import { MusterError } from '../../roles/model/errors.ts';
 import { decodeToken, encodeToken, type Token } from '../../roles/model/token.ts';

@@ -1,10 +1,10 @@
 import * as z from 'zod';
+import { schemaVersion } from '../../../coordinator/protocol/cluster.ts';
 import {
   SettingsChange,
   type SettingsReport,
   type SettingsSchemaReport,
-  schemaVersion,
-} from '../../../coordinator/protocol/cluster.ts';
+} from '../../../coordinator/protocol/settings.ts';
 import { bodyOf, isDryRun, jsonBody } from '../body.ts';
 import { parse } from '../parse.ts';
 import type { App, AppParts } from '../router-parts.ts';
@@ -20,9 +20,10 @@ export function settingsRoutes(app: App, { handle, settings }: Pick<AppParts, 'h
   });
 
   app.put('/v1/settings', ...jsonBody, async (c) => {
-    const { revision, settings: given } = await bodyOf(c, SettingsChange);
+    const { revision, settings: given, ...canary } = await bodyOf(c, SettingsChange);
     const change = { revision, settings: { ...parse(settings, given, 'settings-invalid') } };
     if (isDryRun(c)) return c.json({ schemaVersion, ...change } satisfies SettingsReport);
-    return decide(c, handle, (decider) => decider.changeSettings(change), change);
+    const wish = { ...change, ...canary };
+    return decide(c, handle, (decider) => decider.changeSettings(wish), wish);
   });
 }

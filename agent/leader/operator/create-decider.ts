@@ -6,9 +6,11 @@ import { drainNode, nodeNamed, setDomain, wishRole } from '../../../coordinator/
 import { addOperator, removeOperator } from '../../../coordinator/decide/operators.ts';
 import { purgeChange } from '../../../coordinator/decide/purge.ts';
 import { replaceableNode } from '../../../coordinator/decide/removal.ts';
+import { beginSettingsRollout } from '../../../coordinator/decide/settings-rollout.ts';
 import { joinersMountVolume } from '../../../coordinator/decide/storage.ts';
 import { requireWitnessPossible } from '../../../coordinator/decide/witness.ts';
-import { type SettingsReport, schemaVersion } from '../../../coordinator/protocol/cluster.ts';
+import { schemaVersion } from '../../../coordinator/protocol/cluster.ts';
+import { type SettingsChange, type SettingsReport } from '../../../coordinator/protocol/settings.ts';
 import { decode } from '../../../coordinator/store/codec.ts';
 import type { DecisionSource } from '../../../coordinator/store/source.ts';
 import type { CommandId } from '../../../roles/model/command.ts';
@@ -24,6 +26,7 @@ import { commitAnswer, commitChange, type OperatorParts, requireView } from './c
 import { applicationDecider } from './create-app-decider.ts';
 import type { Decider } from './decider.ts';
 import { removeInTurns } from './remove-node.ts';
+import { settingsReport } from './settings-report.ts';
 import { refuseTakenAddresses } from './taken-addresses.ts';
 
 export interface DeciderParts extends OperatorParts {
@@ -132,9 +135,16 @@ export function createDecider(parts: DeciderParts): Decider {
 
 async function putSettings(
   parts: DeciderParts,
-  change: { readonly revision: number; readonly settings: Readonly<Record<string, unknown>> },
+  { canarySeconds, ...change }: SettingsChange,
 ): Promise<SettingsReport> {
   const view = requireView(parts);
+  if (canarySeconds !== undefined) {
+    const wish = { ...change, canarySeconds };
+    await commitChange(parts, false, (now, snapshot) =>
+      beginSettingsRollout(now, snapshot, wish, parts.clock.now()),
+    );
+    return settingsReport(decode(parts.source.snapshot()));
+  }
   const { settings: before, nodes } = view;
   requireSettingsKnown(view, change.settings);
   // A machine does not answer its own question, so the addresses of the nodes are compared directly.

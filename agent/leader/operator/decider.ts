@@ -5,13 +5,12 @@ import type {
   PlaceableRole,
   PurgeRequest,
   RoleChange,
-  SettingsChange,
-  SettingsReport,
   TokenPlace,
 } from '../../../coordinator/protocol/cluster.ts';
 import type { PrimaryChange } from '../../../coordinator/protocol/databases.ts';
 import type { OperatorChange } from '../../../coordinator/protocol/operators.ts';
 import type { DomainChange } from '../../../coordinator/protocol/placement.ts';
+import type { SettingsChange, SettingsReport } from '../../../coordinator/protocol/settings.ts';
 import type { DatabaseName } from '../../../roles/model/app-database.ts';
 import type { JoinAnswer, JoinRequest, JoinReview } from '../../identity/join-request.ts';
 import type { RenewAnswer, RenewRequest } from '../../identity/renewal.ts';

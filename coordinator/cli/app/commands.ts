@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { DomainChange } from '../../protocol/apps.ts';
-import { numberFrom, secondsFrom } from '../arguments.ts';
+import { longestCanarySeconds, numberFrom, secondsFrom } from '../arguments.ts';
 import type { Context } from '../context.ts';
 import { declareVerb } from '../declare-verb.ts';
 import type { ExitName } from '../exit-codes.ts';
@@ -21,7 +21,6 @@ interface CreationOptions extends AsData {
 
 /** The same limits as in the API. */
 const mostLines = 1_000;
-const longestCanarySeconds = 86_400;
 const longestPreviewSeconds = 7 * 86_400;
 
 /** `muster app …` */
@@ -131,6 +130,12 @@ function releaseVerbs(app: Command, context: Context, exit: Exit): void {
       secondsFrom(longestCanarySeconds),
     )
     .option('--visitors <share>', 'the share of the visitors who get it in this time, as in 5%', percent)
+    .option('--batch <nodes>', 'the most nodes that get it at a time after that', numberFrom(1, 1_000))
+    .option(
+      '--deadline <time>',
+      'how long a node may take to switch; default: 1m',
+      secondsFrom(longestCanarySeconds),
+    )
     .option('--preview', 'show it only to you, with a copy of the data; the site does not change', false)
     .addOption(
       new Option('--for <time>', 'how long the preview exists, as in 2h or 3d; default: 1d')

@@ -16,6 +16,10 @@ export interface AppDeployOptions extends AsData {
   readonly canary?: number;
   /** The share of the visitors, in percent, who get it in this time. */
   readonly visitors?: number;
+  /** The most nodes that get it at a time, after the first one. */
+  readonly batch?: number;
+  /** The seconds in which a node must switch. */
+  readonly deadline?: number;
 }
 
 /** Packs a folder, or takes an archive, for an upload to an application. Removes what was packed afterwards. */
@@ -45,7 +49,7 @@ export async function appDeploy(
   context: DeployContext,
   name: string,
   path: string,
-  { dryRun, canary, visitors, ...options }: AppDeployOptions,
+  { dryRun, canary, visitors, batch, deadline, ...options }: AppDeployOptions,
 ): Promise<number> {
   return withArchive(context, name, path, async (client, archive) => {
     const report = await client.applications.upload(name, archive);
@@ -60,6 +64,8 @@ export async function appDeploy(
       from,
       ...(canary === undefined ? {} : { canarySeconds: canary }),
       ...(visitors === undefined ? {} : { visitors }),
+      ...(batch === undefined ? {} : { batch }),
+      ...(deadline === undefined ? {} : { deadlineSeconds: deadline }),
     });
     return followRelease(context, client, name, begun, options);
   });

@@ -1,7 +1,9 @@
 import type { Command } from 'commander';
+import { longestCanarySeconds, secondsFrom } from '../arguments.ts';
 import type { Context } from '../context.ts';
 import { declareVerb } from '../declare-verb.ts';
 import type { AsData } from '../render/answer.ts';
+import type { ChangeOptions } from './propose.ts';
 
 interface Yes {
   readonly yes?: boolean;
@@ -36,9 +38,14 @@ export function settingsVerbs(program: Command, context: Context, exit: (code: n
       '<KEY=VALUE...>',
       'a key and its value, as in cluster.name=shop; the last part of a key is enough if no other key ends with it',
     )
-    .option('-y, --yes', 'do not ask')
-    .action(async (assignments: string[], { yes = false }: Yes) => {
-      exit(await (await import('./verbs.ts')).settingsSet(context, assignments, { yes }));
+    .option(
+      '--canary <time>',
+      'for the section web: how long one node uses them before the others do, as in 1m',
+      secondsFrom(longestCanarySeconds),
+    )
+    .option('-y, --yes', 'do not ask', false)
+    .action(async (assignments: string[], options: ChangeOptions) => {
+      exit(await (await import('./verbs.ts')).settingsSet(context, assignments, options));
     });
 
   declareVerb(settings, 'edit', {

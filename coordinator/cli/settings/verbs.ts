@@ -4,7 +4,7 @@ import type { Context, Edited } from '../context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { type AsData, answer } from '../render/answer.ts';
 import { assign } from './assign.ts';
-import { propose } from './propose.ts';
+import { type ChangeOptions, propose } from './propose.ts';
 import { commentedText, parseSettings, settingsText } from './text.ts';
 
 /** `muster settings edit`: opens the settings in the operator's editor, with a description above each key. */
@@ -41,12 +41,12 @@ function withPath(error: MusterError, { path }: Edited): MusterError {
 export async function settingsSet(
   context: Context,
   assignments: readonly string[],
-  consent: Consent,
+  options: ChangeOptions,
 ): Promise<number> {
   const client = await context.connect();
   const before = await client.settings();
   const { schema } = await client.settingsSchema();
-  return propose(context, before, assign(before.settings, schema, assignments), consent);
+  return propose(context, before, assign(before.settings, schema, assignments), options);
 }
 
 /** `muster settings show`: all settings, with defaults filled in. */

@@ -9,7 +9,8 @@ import {
   type NextMount,
   nextOf,
 } from '../../../roles/model/external-storage.ts';
-import type { SettingsChange, SettingsReport, StatusReport } from '../../protocol/cluster.ts';
+import type { StatusReport } from '../../protocol/cluster.ts';
+import type { SettingsChange, SettingsReport } from '../../protocol/settings.ts';
 import { inForce } from '../app/closure/verbs.ts';
 import type { Client } from '../client.ts';
 import { type Consent, isConfirmed } from '../consent.ts';

@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander';
+import { longestCanarySeconds, secondsFrom } from '../arguments.ts';
 import type { Context } from '../context.ts';
 import { declareVerb } from '../declare-verb.ts';
 
@@ -8,6 +9,7 @@ interface Given {
   readonly release?: string;
   readonly dryRun?: boolean;
   readonly node?: string;
+  readonly canary?: number;
   readonly yes?: boolean;
 }
 
@@ -35,9 +37,22 @@ export function upgradeVerb(program: Command, context: Context, exit: (code: num
     )
     .option('--dry-run', 'only show the plan, and with --release what will not work')
     .option('--node <node>', 'only this node: its name or id')
+    .option(
+      '--canary <time>',
+      'how long the cluster must be healthy after the first node, as in 10m',
+      secondsFrom(longestCanarySeconds),
+    )
     .option('-y, --yes', 'do not ask')
     .action(
-      async ({ packages = false, reboot = false, release, dryRun = false, node, yes = false }: Given) => {
+      async ({
+        packages = false,
+        reboot = false,
+        release,
+        dryRun = false,
+        node,
+        canary = 0,
+        yes = false,
+      }: Given) => {
         exit(
           await (await import('./verbs.ts')).upgrade(context, {
             packages,
@@ -45,6 +60,7 @@ export function upgradeVerb(program: Command, context: Context, exit: (code: num
             release,
             dryRun,
             node,
+            canary,
             yes,
           }),
         );

@@ -16,6 +16,8 @@ export interface UpgradeWish {
 /** A node, the build that it runs, and its release of Debian. */
 export interface NodeBuild extends Pick<UpgradeReport, 'version' | 'release' | 'unfinished'> {
   readonly node: NodeStatus;
+  /** Its failure domain. */
+  readonly domain?: string | undefined;
 }
 
 /** Whether a node has an earlier release of Debian than this one. */
@@ -32,7 +34,7 @@ export interface NodePlan extends NodeBuild {
 
 /**
  * The nodes that have something to do, in order. The database primary comes after the other nodes: so it moves once, and
- * never to a server with an older MariaDB. The node that runs the command comes last. A node in the middle of an upgrade
+ * never to a server with an older MariaDB. Before it, one failure domain follows the other. The node that runs the command comes last. A node in the middle of an upgrade
  * of Debian is finished alone, because the others were not checked.
  */
 export function planUpgrade(
@@ -51,10 +53,12 @@ export function planUpgrade(
   });
   return (unfinished.length > 0 ? unfinished : nodes)
     .filter(({ node }) => wish.node === undefined || [node.id, node.name].includes(wish.node))
-    .toSorted((one, other) => rank(one) - rank(other))
+    .toSorted((one, other) => rank(one) - rank(other) || domainOf(one).localeCompare(domainOf(other)))
     .map(planOf)
     .filter(({ tasks }) => tasks.length > 0);
 }
+
+const domainOf = ({ domain = '' }: NodeBuild): string => domain;
 
 /** Whether this is the only node that is not a witness. */
 function isAlone(nodes: readonly NodeBuild[], { id }: NodeStatus): boolean {

@@ -8,11 +8,12 @@ import { checkNodes, requireOthersServe, requireRelease, whyNotComplete } from '
 import { renderPlan } from './render.ts';
 import { type NodeBuild, planUpgrade, type UpgradeWish } from './steps.ts';
 import { primaryOf, upgradeNode } from './upgrade-node.ts';
+import { watchCanary } from './wait.ts';
 
 /** `muster upgrade`: upgrades one node after the other, and stops at the first problem. */
 export async function upgrade(
   context: Context,
-  wish: UpgradeWish & Consent & { readonly dryRun: boolean },
+  wish: UpgradeWish & Consent & { readonly dryRun: boolean; readonly canary: number },
 ): Promise<number> {
   const client = await context.connect();
   // Checks the name. Throws `not-found`.
@@ -49,6 +50,8 @@ export async function upgrade(
       context.err.write(`${oneLine(one.node.name)}: ${oneLine(sentence)}\n`);
     if (release !== undefined && one.unfinished !== true) await requireOthersServe({ client }, one.node);
     await upgradeNode({ context, client, tell }, one);
+    if (one === plan[0] && plan.length > 1 && wish.canary > 0)
+      await watchCanary({ context, client, tell }, wish.canary);
   }
   const isPart = release !== undefined && rest !== undefined;
   context.out.write(isPart ? 'These nodes are upgraded.\n' : 'The upgrade is complete.\n');
@@ -65,7 +68,8 @@ async function buildsOf(client: Client): Promise<readonly NodeBuild[]> {
       const { version, release, unfinished, locked, last } = await client.upgradeOf(node.id);
       if (locked && !node.self) throw inProgress('the command already runs there', node.name);
       if (last?.state === 'running' && unfinished !== true) throw inProgress(last.sentence, node.name);
-      return { node, version, release, unfinished };
+      const { domain } = await client.node(node.id);
+      return { node, domain, version, release, unfinished };
     }),
   );
 }

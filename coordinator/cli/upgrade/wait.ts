@@ -49,6 +49,17 @@ export function awaitHealthy(run: Run, ignored: readonly string[]): Promise<void
   return watchHealth(run, ignored, { steadyMs, quietMs, longestMs });
 }
 
+/** Watches the cluster for this time after the first node. Throws `upgrade-failed` if it is not healthy, or if many pages fail. */
+export async function watchCanary(run: Run, seconds: number): Promise<void> {
+  run.tell(`the other nodes follow in ${String(seconds)} s, if the cluster stays healthy`);
+  for (const untilMs = nowMs(run) + seconds * 1_000; nowMs(run) < untilMs; ) {
+    await requireHealthy(run, []);
+    const errors = (await run.client.status()).risks.find(({ code }) => code === 'many-errors');
+    if (errors !== undefined) throw notHealthy({ why: errors.sentence, next: errors.next });
+    await run.context.operator.pause(everyMs);
+  }
+}
+
 /** Returns when the cluster has been healthy for `steadyMs`. */
 async function watchHealth(
   run: Run,

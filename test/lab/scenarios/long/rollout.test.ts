@@ -183,6 +183,44 @@ describe('a new release', () => {
     expect(new Set((await reading).map((words) => words.join(' ')))).toEqual(new Set(['two three']));
   });
 
+  test('of settings reaches one node first, and all others only if its pages work', async () => {
+    await b1.writeFile(
+      `${folder}/public/index.php`,
+      "<?php header('Cache-Control: no-store'); echo strlen(str_repeat('x', 20_000_000 + rand(0, 1)));",
+    );
+    expect(await deploy('--canary', '0')).toMatchObject({ exitCode: 0 });
+    const load = visit(20);
+    const set = (mib: number, canary = '10s'): ReturnType<LabMachine['exec']> =>
+      b1.exec(['muster', 'settings', 'set', '-y', `web.memoryLimitMiB=${String(mib)}`, '--canary', canary], {
+        reject: false,
+        timeoutMs: deployMs,
+      });
+    const withErrors = async (): Promise<number> => {
+      const grep = ['grep', '-q', 'Allowed memory size', '/var/log/apache2/site-shop-error.log'];
+      const found = await Promise.all(nodes.map((node) => node.exec(grep, { reject: false })));
+      return found.filter(({ exitCode }) => exitCode === 0).length;
+    };
+
+    const bad = await set(16);
+    process.stderr.write(bad.stderr);
+    expect(bad).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('Allowed memory size') });
+    expect(await withErrors()).toBe(1);
+    await load.stop();
+
+    const ended = set(48, '1h');
+    const isCompared = async (): Promise<boolean> => (await muster(b1, 'events')).stdout.includes('48');
+    await eventually('the rollout has begun', isCompared, { deadlineMs: settleMs });
+    await b1.exec(['pkill', '--signal', 'INT', '--newest', '--full', 'settings set']);
+    expect(await ended).toMatchObject({ exitCode: 130 });
+
+    const later = visit(20);
+    await eventually('all nodes get other settings', async () => (await set(64)).exitCode === 0, {
+      deadlineMs: settleMs,
+    });
+    expect((await muster(b1, 'settings', 'show')).stdout).toContain('memoryLimitMiB: 64');
+    expect(await later.stop()).toMatchObject({ failed: 0 });
+  });
+
   test('stays on its first node while it is paused, and leaves it after an abort', async () => {
     const before = await shop();
     await put({ word: 'four' });

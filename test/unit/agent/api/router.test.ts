@@ -7,11 +7,10 @@ import {
   ErrorReport,
   EventsReport,
   PlanReport,
-  SettingsReport,
-  SettingsSchemaReport,
   StatusReport,
 } from '../../../../coordinator/protocol/cluster.ts';
 import { ClusterPlanReport, WhyReport } from '../../../../coordinator/protocol/placement.ts';
+import { SettingsReport, SettingsSchemaReport } from '../../../../coordinator/protocol/settings.ts';
 import type { MusterError } from '../../../../roles/model/errors.ts';
 import { type FakeHandle, fakeHandle, SampleSettings, sampleEvent } from '../../../support/fake-handle.ts';
 

@@ -75,6 +75,36 @@ describe('a rollout', () => {
       rollout: to([]),
       stage: 'waits',
     },
+    {
+      what: 'fails if it is for a share of the visitors, and only one web node is left',
+      view: nodes(old, silent),
+      rollout: to([], { visitors: 5 }),
+      stage: 'fails',
+    },
+    {
+      what: 'goes to as many nodes as the operator wants',
+      view: nodes(fresh, old, old),
+      rollout: to([1], { servedSince: time(2), batch: 1 }),
+      now: 7,
+      stage: [1, 2],
+    },
+    {
+      what: 'fails after the deadline of the operator',
+      view: nodes(old, old),
+      rollout: to([1], { deadlineSeconds: 9 }),
+      now: 9,
+      stage: 'fails',
+    },
+    {
+      what: 'completes one failure domain before the next',
+      view: {
+        ...nodes(fresh, old, old, old),
+        domains: { [recordOf(1).id]: 'left', [recordOf(4).id]: 'left' },
+      },
+      rollout: to([1], { servedSince: time(2) }),
+      now: 7,
+      stage: [1, 4],
+    },
     { what: 'has no stages with one web node', view: nodes(old), rollout: to([]), stage: 'ends' },
     {
       what: 'has no stages if the release runs on other nodes than the former one',
@@ -270,9 +300,11 @@ describe('the record of a rollout', () => {
     const view = viewOf(...sketches.map((sketch, index) => ({ ordinal: index + 1, ...sketch })));
     const { current: _current, ...rest } = inPhase('spread');
 
-    const rollout = newRollout(view, current === undefined ? rest : { ...rest, current }, {
-      canarySeconds: seconds,
-    });
+    const rollout = newRollout(
+      view,
+      current === undefined ? rest : { ...rest, current },
+      seconds === undefined ? {} : { canarySeconds: seconds },
+    );
 
     expect(rollout?.canarySeconds).toBe(is);
   });

@@ -60,6 +60,7 @@ const stored = {
   '/muster/nodes/naaaaaaaaaaaa': { id: b1, name: 'b1', ordinal: 1, address: '10.77.0.11', drained: true },
   '/muster/orders/blog': { domains: ['blog.example'], requestedBy: 'operator', failures: 0, nextTryAt: at },
   '/muster/redis/shop': { node: b1 },
+  '/muster/settings-rollout': { web: { workers: 8 }, revision: 3, node: b1, canarySeconds: 60, since: at },
   '/muster/previews/preview-1': { of: 'shop', token: 'a'.repeat(32), until: later },
   '/muster/rollouts/shop': {
     attempt: 2,
