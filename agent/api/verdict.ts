@@ -44,7 +44,7 @@ export function verdictOf(
   const roles = vital.filter(({ role }) => readyNodes(members, role) === 0).map(({ missing }) => missing);
   const missing = [...roles, ...stopped];
   const problems = [
-    ...members.flatMap(problemsOf),
+    ...nodeProblems(members),
     ...faults.map(({ problem }) => problem),
     ...blocked.map(closedPorts),
   ];
@@ -86,6 +86,15 @@ export function problemsOf(node: NodeStatus): string[] {
   return node.roles
     .filter(({ state }) => state !== 'ready')
     .map(({ role, state, reason }) => `${role} on ${node.name} is ${state} (${reason.replace(/\.$/, '')})`);
+}
+
+/** If the sentence cannot name each lost node by itself, it begins with their number. */
+function nodeProblems(members: readonly NodeStatus[]): string[] {
+  const lost = members.filter((node) => !isReachable(node));
+  if (lost.length <= namedProblems) return members.flatMap(problemsOf);
+  const names = lost.map(({ name }) => name).join(', ');
+  const together = `${String(lost.length)} of ${String(members.length)} nodes do not answer (${names})`;
+  return [together, ...members.filter(isReachable).flatMap(problemsOf)];
 }
 
 function closedPorts({ node, ports }: BlockedNode): string {

@@ -66,7 +66,7 @@ async function answer(
   // Another host name that leads to loopback belongs to a page that wants to read from here.
   if (!ownHost.test(request.headers.host ?? '')) return end(response, 403);
   const file = parts.files.get(request.url ?? '');
-  if (request.method === 'GET' && file !== undefined) return end(response, 200, file);
+  if (request.method === 'GET' && file !== undefined) return sendFile(request, response, file);
   if (request.method === 'POST' && request.url === '/login') return login(parts, request, response);
   const key = /^Bearer (.+)$/.exec(request.headers.authorization ?? '')?.[1];
   if (key === undefined || !parts.logins.accepts(key)) return end(response, 401);
@@ -120,10 +120,16 @@ async function textOf(request: IncomingMessage): Promise<string> {
   return text;
 }
 
+/** ssh does not compress a tunnel by default, and a phone may have a slow connection. */
+function sendFile({ headers: asked }: IncomingMessage, response: ServerResponse, file: PageFile): void {
+  if (asked['accept-encoding']?.includes('gzip') !== true) return end(response, 200, file);
+  response.writeHead(200, { 'content-type': file.type, 'content-encoding': 'gzip' }).end(file.compressed);
+}
+
 function startStream(response: ServerResponse): void {
   response.writeHead(200, { 'content-type': 'text/event-stream' });
 }
 
-function end(response: ServerResponse, status: number, file?: PageFile): void {
+function end(response: ServerResponse, status: number, file?: Omit<PageFile, 'compressed'>): void {
   response.writeHead(status, { 'content-type': file?.type ?? 'text/plain' }).end(file?.content ?? '');
 }

@@ -78,6 +78,11 @@ function missingCopies(view: View, storage: StorageView): Risk[] {
       { code: 'files-away', sentence, next: `switch ${names} on, or start another machine with its disk` },
     ];
   }
+  const rows = Map.groupBy(gone, (id) => Math.floor(holders.indexOf(id) / copies));
+  if ([...rows.values()].some(({ length }) => length > 1)) {
+    const sentence = `Most copies of the common files are down (${names}): pages work, but uploaded files are not available.`;
+    return [{ code: 'files-away', sentence, next: `switch ${names} on` }];
+  }
   const sentence = `The copies of the common files on ${names} are down: the files stay available while two of three copies are up.`;
   return [
     {

@@ -158,6 +158,7 @@ test('a machine loses power: the page shows it, and who takes over', async () =>
   })`);
   const killedAt = Date.now();
   await lab.machine('b1').kill();
+  printFigure('the lab has switched the machine off after', Date.now() - killedAt);
   printFigure('the page names the machine after', (await shown) - killedAt);
   await page.getByRole('img', { name: new RegExp(`${vip}: b[2-5]\\.`) }).waitFor();
   await hook.until(/b1 is (unreachable|dead)/, settleMs);
@@ -166,7 +167,7 @@ test('a machine loses power: the page shows it, and who takes over', async () =>
 test('three of five machines are off: the page says so first, and an alert is sent', async () => {
   const killedMs = performance.now();
   await Promise.all(['b2', 'b3'].map((name) => lab.machine(name).kill()));
-  await page.getByRole('heading', { level: 1, name: /b1 .*b2 .*b3 / }).waitFor();
+  await page.getByRole('heading', { level: 1, name: /^\w+: .*3 of 5 nodes do not answer/ }).waitFor();
   const { atMs } = await hook.until(/b3 is unreachable/, settleMs);
   printFigure('the alert came after', atMs - killedMs);
   process.stderr.write(`      ${await page.getByRole('heading', { level: 1 }).innerText()}\n`);
