@@ -1,5 +1,4 @@
-import { createInterface } from 'node:readline';
-import { Readable } from 'node:stream';
+import { eachLine } from '../../roles/model/stream-lines.ts';
 import { workerPrefix } from '../../roles/web/http-workers.ts';
 import { siteLog } from '../../roles/web/service.ts';
 import { followLogs } from '../host/log-lines.ts';
@@ -35,8 +34,7 @@ async function* workerLines(
   const argv = ['journalctl', ...words, `--unit=${workerPrefix}${name}.*`] as const;
   const options = { signal: signal ?? new AbortController().signal };
   try {
-    const output = createInterface({ input: Readable.from(streamOf(argv, options)) });
-    for await (const line of output) yield `worker: ${line}`;
+    for await (const line of eachLine(streamOf(argv, options))) yield `worker: ${line}`;
   } catch {
     // The reader has gone, or there is no journal.
   }

@@ -1,9 +1,10 @@
 import type { PeerApi, PeerPlace } from '../../coordinator/protocol/peer-client.ts';
 import { MusterError } from '../../roles/model/errors.ts';
 import type { Clock, Commands } from '../../roles/model/ports.ts';
+import { wholeLines } from '../../roles/model/stream-lines.ts';
 import type { View } from '../../roles/model/view.ts';
 import { type DrillControl, drillRules, drillTable } from '../../roles/node/drill-rules.ts';
-import { type Lines, wholeLines } from '../host/collected-logs.ts';
+import type { Lines } from '../host/collected-logs.ts';
 import type { Journal } from '../runtime/journal.ts';
 
 export interface DrillParts {

@@ -2,10 +2,10 @@ import { createReadStream } from 'node:fs';
 import { readdir, rm, stat, statfs, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { StringDecoder } from 'node:string_decoder';
 import { setTimeout as pause } from 'node:timers/promises';
 import { execa } from 'execa';
 import { collectedLogs } from '../../roles/model/logs.ts';
+import { wholeLines } from '../../roles/model/stream-lines.ts';
 import { programOptions } from './environment.ts';
 import { ifThere } from './refusal.ts';
 import { inBackground } from './streams.ts';
@@ -87,17 +87,6 @@ async function* search(
     yield* wholeLines(found.stdout);
   } finally {
     for (const program of [merged, found]) program.kill();
-  }
-}
-
-/** Yields the complete lines of each piece of a stream. */
-export async function* wholeLines(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<readonly string[]> {
-  const decoder = new StringDecoder();
-  let rest = '';
-  for await (const piece of pieces) {
-    const parts = (rest + decoder.write(piece)).split('\n');
-    rest = parts.pop() ?? '';
-    yield parts;
   }
 }
 

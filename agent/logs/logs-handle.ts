@@ -2,8 +2,9 @@ import { type LogsQuery, logsPath } from '../../coordinator/protocol/logs.ts';
 import type { PeerApi } from '../../coordinator/protocol/peer-client.ts';
 import { MusterError } from '../../roles/model/errors.ts';
 import { logNodesOf } from '../../roles/model/logs.ts';
+import { wholeLines } from '../../roles/model/stream-lines.ts';
 import type { View } from '../../roles/model/view.ts';
-import { type Lines, readLogs, wholeLines } from '../host/collected-logs.ts';
+import { type Lines, readLogs } from '../host/collected-logs.ts';
 import { logPattern } from './log-pattern.ts';
 
 /** The collected logs. The lines come several at a time. */

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
-import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import type * as z from 'zod';
 import { MusterError, messageOf } from '../../roles/model/errors.ts';
+import { eachLine } from '../../roles/model/stream-lines.ts';
 import { reportedError } from '../protocol/cluster.ts';
 import { type HttpRequest, requestText, sendRequest } from '../protocol/http.ts';
 
@@ -32,7 +32,7 @@ export async function* linesOf(request: HttpRequest): AsyncGenerator<string> {
   try {
     const answer = await sendRequest(request);
     if (answer.statusCode !== 200) throw errorFromAnswer(answer.statusCode ?? 0, await text(answer));
-    yield* createInterface({ input: answer });
+    yield* eachLine(answer);
   } catch (error) {
     throw unreachable(error);
   }

@@ -1,11 +1,9 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
+import { listen } from '../../roles/model/listen.ts';
 import type { Context, Output } from '../cli/context.ts';
 import { Logins } from './logins.ts';
 import { createDashboard, type DashboardParts } from './server.ts';
-
-/** A fixed port, so that an operator can use the same tunnel every day. */
-const usualPort = 7780;
 
 export interface ServeParts extends Pick<DashboardParts, 'files' | 'run'> {
   readonly readOnly: boolean;
@@ -27,21 +25,21 @@ export async function serveDashboard(
   const logins = new Logins();
   const onLogin = (): void => out.write(`A browser has logged in. For another one: ${link()}\n`);
   const server = createDashboard({ files, logins, client, run, viewer, onLogin });
-  const port = await listen(server);
+  const port = await open(server);
   const link = (): string => `http://127.0.0.1:${String(port)}/#${logins.token}`;
   showLink(out, { link: link(), address, port });
   await once(server, 'close');
 }
 
 /** Listens on the usual port, or on a free one if another program uses it. */
-async function listen(server: ReturnType<typeof createDashboard>): Promise<number> {
+async function open(server: ReturnType<typeof createDashboard>): Promise<number> {
   const { promise, resolve, reject } = Promise.withResolvers<void>();
   server.once('listening', resolve);
   server.once('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EADDRINUSE') return reject(error);
     server.listen(0, '127.0.0.1');
   });
-  server.listen(usualPort, '127.0.0.1');
+  server.listen(listen.dashboard, '127.0.0.1');
   await promise;
   return (server.address() as AddressInfo).port;
 }

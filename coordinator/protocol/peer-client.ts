@@ -1,11 +1,11 @@
 import { Agent } from 'node:https';
-import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type { CommandId } from '../../roles/model/command.ts';
 import { MusterError, messageOf } from '../../roles/model/errors.ts';
 import { listen } from '../../roles/model/listen.ts';
 import { type NodeId, nodeHostname } from '../../roles/model/node.ts';
+import { eachLine } from '../../roles/model/stream-lines.ts';
 import { askedByNode, certificateProofHeader, commandHeader, reportedError } from './cluster.ts';
 import { deployKeyHeader } from './deploy-keys.ts';
 import { type HttpRequest, requestText, sendRequest } from './http.ts';
@@ -114,8 +114,7 @@ export class PeerApi {
     signal: AbortSignal,
   ): Promise<void> {
     try {
-      for await (const line of createInterface({ input: await this.stream(node, path, signal) }))
-        onLine(line);
+      for await (const line of eachLine(await this.stream(node, path, signal))) onLine(line);
     } catch {
       // The stream was refused, unreachable or aborted. The next request shows the reason.
     }

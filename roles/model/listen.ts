@@ -18,6 +18,8 @@ export const listen = {
   deploys: 7705,
   /** rsyslog on a log node, for the other nodes. */
   logs: 7706,
+  /** `muster dashboard`, on loopback. It is always the same, so that an operator can use the same tunnel every day. */
+  dashboard: 7780,
   /** Apache, on the node's own address. */
   web: 8081,
   /** Apache, on loopback. It serves releases of applications that are not checked yet. */

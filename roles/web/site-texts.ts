@@ -40,7 +40,7 @@ export function sitesText(sites: readonly Site[]): string {
     ownedBy('web'),
     '# One virtual host for each application.',
     '# Requests of muster are not logged.',
-    'SetEnvIf Request_URI "^/\\.well-known/muster/[a-z-]+$" muster',
+    `SetEnvIf Request_URI "^${releaseWordPath.replace('.', '\\.')}$" muster`,
     `<Directory ${paths.applications}/words>`,
     '  Require all granted',
     '  ForceType text/plain',

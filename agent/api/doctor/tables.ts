@@ -45,8 +45,9 @@ const mostNamed = 5;
 export function primaryKeys(tables: readonly string[] | undefined): Finding[] {
   if (tables === undefined) return [];
   const id = 'primary-keys';
-  const [first] = tables;
-  if (first === undefined) return [fine(id, 'all tables have a primary key')];
+  if (tables.length === 0) return [fine(id, 'all tables have a primary key')];
+  // An application chooses the names, and the operator pastes the statement into a client that can run commands.
+  const first = tables.find((name) => /^`[\w-]+`\.`[\w$-]+`$/.test(name)) ?? 'DATABASE.TABLE';
   const more = tables.length - mostNamed;
   const named = `${tables.slice(0, mostNamed).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
   return [

@@ -6,9 +6,9 @@ export interface Tally {
   totalMs: number;
 }
 
-/** Apache's format `combined`, and the milliseconds of the request. Former versions of muster did not log those. */
+/** Apache's format `combined`, and the milliseconds of the request. rsyslog cuts off the end of a very long line. */
 const request =
-  /^\S+ \S+ .*?\] "(?<method>\S+) (?<path>[^\s?"]*)(?=[\s?"])(?:[^"\\]|\\.)*" (?<status>\d{3}) \S+ "(?:[^"\\]|\\.)*" "(?<agent>(?:[^"\\]|\\.)*)"(?: (?<ms>\d+))?$/;
+  /^\S+ \S+ .*?\] "(?<method>\S+) (?<path>[^\s?"]*)(?=[\s?"])(?:[^"\\]|\\.)*" (?<status>\d{3}) (?:\S+ "(?:[^"\\]|\\.)*" "(?<agent>(?:[^"\\]|\\.)*)"(?: (?<ms>\d+))?$)?/;
 
 /** The first word of a user agent that names a crawler. Any client can claim any name. */
 const crawler = /[\w-]{0,40}(bot|spider|crawler|slurp|externalhit|externalagent)\b/i;

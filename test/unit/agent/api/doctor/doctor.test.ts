@@ -63,6 +63,11 @@ test.each<[string, Examination['keylessTables'], string | undefined]>([
   expect(findings.find(({ id }) => id === 'primary-keys')?.level).toBe(level);
 });
 
+test('the advice never contains a name with which an application could run a command', () => {
+  const { findings } = doctorReport({ ...healthy, keylessTables: ['`shop`.`a` \\! id #`'] }, []);
+  expect(findings.find(({ id }) => id === 'primary-keys')?.next).toMatch(/^ALTER TABLE DATABASE.TABLE ADD/);
+});
+
 test('a service that only the agent starts may be disabled', () => {
   const keepalived = {
     service: { label: 'keepalived', startedBy: 'agent' },
