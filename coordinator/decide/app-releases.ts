@@ -93,6 +93,12 @@ export function advance(view: View, application: Application, now: Date): Step |
   if (next === undefined) return undefined;
   const nodes = servingNodes(view, releaseOf(application, next.release));
   const rollout = rolloutOf(view, application);
+  // A release command can make a machine so busy that its agent is silent. It reports the result afterwards.
+  const isSilent = view.nodes.some(
+    ({ record, verdict }) => record.id === next.node && verdict === 'unmanaged',
+  );
+  if (next.phase === 'command' && isSilent && now.getTime() - Date.parse(next.since) < patienceMs.command)
+    return undefined;
   const fault = faultOf(nodes, application, next);
   if (fault !== undefined) return ended(application, next, { why: fault, now, rollout });
   const missing = waitedFor(view, application);

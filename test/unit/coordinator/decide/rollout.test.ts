@@ -40,6 +40,24 @@ const failing: Visits = {
 };
 const silent: Sketch = { ...fresh, sketch: { verdict: 'unreachable' } };
 
+it.each([
+  ['unmanaged', 1_199, undefined],
+  ['unmanaged', 1_200, 'app.release-failed'],
+  ['unreachable', 1, 'app.release-failed'],
+] as const)('the node of a release command is %s after %d s: %s', (verdict, seconds, id) => {
+  const next = {
+    release: 'r2',
+    phase: 'command',
+    since: time(0),
+    back: false,
+    attempt: 7,
+    node: recordOf(2).id,
+  } as const;
+  const view = nodes(old, { ...old, sketch: { verdict } });
+
+  expect(advance(view, inPhase('command', { next }), at(seconds))?.id).toBe(id);
+});
+
 describe('a rollout', () => {
   it.each<{
     what: string;
