@@ -41,11 +41,12 @@ groups:
         expr: >-
           sum(rate(muster_balancer_answers_total{status="5xx"}[5m]))
           > 0.05 * sum(rate(muster_balancer_answers_total[5m]))
+          and sum(increase(muster_balancer_answers_total{status="5xx"}[5m])) >= 20
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: More than 5 % of the answers to clients are errors.
-          next: muster status; muster app logs APP
+          next: muster status; muster report
       - alert: MusterReplicaBehind
         expr: muster_database_lag_seconds > 60
         for: 5m
@@ -54,7 +55,7 @@ groups:
           summary: 'The database on {{ $labels.instance }} is {{ $value | humanizeDuration }} behind the primary.'
           next: muster db status
       - alert: MusterDiskFull
-        expr: muster_disk_free_bytes < 0.1 * muster_disk_size_bytes
+        expr: muster_disk_free_bytes < 0.1 * muster_disk_size_bytes or muster_role_disk_free_bytes < 2 ^ 30
         for: 15m
         labels: { severity: warning }
         annotations:

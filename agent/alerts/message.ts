@@ -29,10 +29,13 @@ export function textOf({ cluster, node, at, begun, ended }: AlertMessage): strin
   ].join('\n');
 }
 
+/** Discord refuses a longer message. */
+const discordCharacters = 2_000;
+
 /** The body for a webhook. Slack and Mattermost show `text`, Discord shows `content`. */
 export function bodyOf(message: AlertMessage): string {
   const text = textOf(message);
-  return JSON.stringify({ text, content: text, ...message });
+  return JSON.stringify({ text, content: text.slice(0, discordCharacters), ...message });
 }
 
 function minutesOf(minutes: number): string {

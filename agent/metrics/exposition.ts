@@ -1,4 +1,5 @@
 import type { StatusReport } from '../../coordinator/protocol/cluster.ts';
+import { diskOf } from '../../roles/model/disk-report.ts';
 import { isReachable, selfOf, type View } from '../../roles/model/view.ts';
 import type { Measured } from './measure.ts';
 
@@ -107,6 +108,14 @@ function serviceMetrics(view: View, measured: Measured): readonly Metric[] {
     one('muster_database_slow_queries_total', 'The slow ones of these statements.', database?.slow),
     one('muster_database_connections', 'The present connections to MariaDB.', database?.connections),
     one('muster_database_lag_seconds', 'How far this replica is behind the primary.', lagSeconds),
+    {
+      name: 'muster_role_disk_free_bytes',
+      help: 'About the free space of the disk on which a role has its data.',
+      samples: selfOf(view).roles.map((role) => {
+        const disk = diskOf(selfOf(view), role);
+        return [{ role }, disk && disk.freeMiB * 1024 * 1024];
+      }),
+    },
     one('muster_web_workers', 'The most pages that PHP runs at a time.', web && Number(web['workers'] ?? 0)),
     one(
       'muster_storage_behind_files',

@@ -10,8 +10,8 @@ export interface Tally {
 const request =
   /^\S+ \S+ .*?\] "(?<method>\S+) (?<path>[^\s?"]*)(?=[\s?"])(?:[^"\\]|\\.)*" (?<status>\d{3}) (?:\S+ "(?:[^"\\]|\\.)*" "(?<agent>(?:[^"\\]|\\.)*)"(?: (?<ms>\d+))?$)?/;
 
-/** The first word of a user agent that names a crawler. Any client can claim any name. */
-const crawler = /[\w-]{0,40}(bot|spider|crawler|slurp|externalhit|externalagent)\b/i;
+/** The first word of a user agent that names a crawler. Any client can claim any name. CUBOT makes phones. */
+const crawler = /[\w-]{0,40}((?<!cu)bot|spider|crawler|slurp|externalhit|externalagent)\b/i;
 
 /** A crawler can ask for any number of different paths. Further ones are counted together. */
 const mostKeys = 20_000;

@@ -130,5 +130,5 @@ test.concurrent.each([
 
 test.each(['MusterErrors', 'MusterReplicaBehind', 'MusterDiskFull', 'MusterSessionsEvicted', 'MusterRisk'])(
   'Prometheus fires %s',
-  (rule) => untilFired(watcher, rule, minuteMs),
+  (rule) => untilFired(watcher, rule, 20 * minuteMs),
 );
