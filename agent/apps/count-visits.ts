@@ -76,7 +76,8 @@ export class VisitCounter {
     // Most fatal errors are also an answer with the status 500, so the two are not added.
     return {
       release,
-      requests,
+      // The two logs are not read in the same moment.
+      requests: Math.max(requests, fatal),
       visitors: strangers + known.size,
       failed: Math.max(failed, fatal),
       medianMs: Math.round(median),

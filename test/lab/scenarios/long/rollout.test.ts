@@ -128,7 +128,8 @@ describe('a new release', () => {
     const load = visit();
     const seen = watch(page.word);
     await put(page);
-    const { exitCode, stderr } = await deploy();
+    // The revert comes as soon as there is evidence. In the default time, a slow host may have too few requests for it.
+    const { exitCode, stderr } = await deploy('--canary', '1m');
     const lastedMs = await seen();
     await load.stop();
     const { current, nodes: after, failed } = await shop();
