@@ -34,7 +34,7 @@ function stored(settingsRollout?: SettingsRollout): Snapshot {
 
 /** Two web nodes. The argument describes the first one. */
 function cluster(first: Partial<NodeSketch> = {}): View {
-  const web = { roles: ['web'], health: { web: { state: 'ready', reason: '' } } } as const;
+  const web: Partial<NodeSketch> = { roles: ['web'], health: { web: { state: 'ready', reason: '' } } };
   const applications = [sampleApplication({ current: 'r1' })];
   return { ...viewOf({ ordinal: 1, ...web, ...first }, { ordinal: 2, ...web }), applications };
 }

@@ -9,5 +9,5 @@ test.each([
 ])('%j arrives byte by byte', async (text, lines) => {
   const pieces = Readable.from([...Buffer.from(text)].map((byte) => Buffer.of(byte)));
 
-  expect(await Array.fromAsync(eachLine(pieces))).toEqual(lines);
+  expect(await Readable.from(eachLine(pieces)).toArray()).toEqual(lines);
 });
