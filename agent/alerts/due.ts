@@ -5,12 +5,17 @@ import { type AlertRecords, isOpen, keyOf } from './records.ts';
 export interface Observed {
   readonly sinceMs: Readonly<Record<string, number>>;
   readonly goneSinceMs: Readonly<Record<string, number>>;
+  /** Until when the time of a problem continues to count, even if it is gone. */
+  readonly keptUntilMs: Readonly<Record<string, number>>;
 }
 
-export const nothingObserved: Observed = { sinceMs: {}, goneSinceMs: {} };
+export const nothingObserved: Observed = { sinceMs: {}, goneSinceMs: {}, keptUntilMs: {} };
 
 /** A problem that is gone for a shorter time has not ended. So a node that fails again and again is reported once. */
 const endedMs = 60_000;
+
+/** A repair that does not help can hide a problem for a moment, again and again. Such a gap is at most this part of its time. */
+const gapShare = 0.25;
 
 /** Compares the present problems with what was observed before. The time of an expected problem does not count. */
 export function observe(
@@ -25,8 +30,17 @@ export function observe(
     const key = keyOf(id);
     return [key, isExpected ? nowMs : (before.sinceMs[key] ?? nowMs)] as const;
   });
+  const kept = Object.entries(before.keptUntilMs).filter(([, untilMs]) => nowMs < untilMs);
+  const seen = alerts.map(
+    ({ id, afterSeconds }) =>
+      [keyOf(id), nowMs + Math.min(endedMs, afterSeconds * 1_000 * gapShare)] as const,
+  );
   return {
-    sinceMs: Object.fromEntries(since),
+    sinceMs: Object.fromEntries([
+      ...kept.map(([key]) => [key, before.sinceMs[key] ?? nowMs] as const),
+      ...since,
+    ]),
+    keptUntilMs: Object.fromEntries([...kept, ...seen]),
     goneSinceMs: Object.fromEntries(gone.map((key) => [key, before.goneSinceMs[key] ?? nowMs])),
   };
 }
