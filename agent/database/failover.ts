@@ -9,7 +9,7 @@ import {
 } from '../../coordinator/decide/database-failover.ts';
 import { earlierAnswer, recordCommand } from '../../coordinator/decide/executed-commands.ts';
 import { decode, epochAt } from '../../coordinator/store/codec.ts';
-import { combined } from '../../coordinator/store/compare-and-swap.ts';
+import { combined, untilCommitted } from '../../coordinator/store/compare-and-swap.ts';
 import type { DecisionSource } from '../../coordinator/store/source.ts';
 import type { CommandId } from '../../roles/model/command.ts';
 import type { DatabaseView } from '../../roles/model/database.ts';
@@ -60,15 +60,18 @@ export class Failover {
   /** Moves the primary. Returns what was done. A dry run returns what the move would mean. Throws `not-allowed`. */
   async move(wish: MoveWish & { readonly dryRun: boolean; readonly command: CommandId }): Promise<string> {
     const { source, clock } = this.#parts;
-    await source.refresh();
-    const snapshot = source.snapshot();
-    if (earlierAnswer(snapshot, wish.command) !== undefined) return this.#finished();
-    const change = beginMove(this.#view(), snapshot, wish);
-    const sentence = `${change.sentences.join('; ')}: ${await this.#outlook(change, wish.lost)}`;
-    if (wish.dryRun) return sentence;
-    const record = recordCommand(snapshot, wish.command, {}, clock.now());
-    await this.#write({ ...change, transaction: combined([change.transaction, record]) });
-    return this.resume();
+    return untilCommitted(async () => {
+      await source.refresh();
+      const snapshot = source.snapshot();
+      if (earlierAnswer(snapshot, wish.command) !== undefined) return this.#finished();
+      const change = beginMove(this.#view(), snapshot, wish);
+      const sentence = `${change.sentences.join('; ')}: ${await this.#outlook(change, wish.lost)}`;
+      if (wish.dryRun) return sentence;
+      const record = recordCommand(snapshot, wish.command, {}, clock.now());
+      // The leader may have changed the ackers meanwhile.
+      const hasBegun = await this.#write({ ...change, transaction: combined([change.transaction, record]) });
+      return hasBegun ? this.resume() : undefined;
+    });
   }
 
   /** Finishes the move that a repeated command has begun, if it is still in progress. Returns its result. */
@@ -182,25 +185,26 @@ export class Failover {
 
   /**
    * Writes a state to the store before any server acts on it. Then all servers are told at the same time. Only the
-   * answer of the server that opens is waited for.
+   * answer of the server that opens is waited for. Returns false if another change came first.
    */
-  async #write({ id, transaction, sentences }: Change): Promise<void> {
+  async #write({ id, transaction, sentences }: Change): Promise<boolean> {
     const { source, journal, servers } = this.#parts;
     const store: Decisions | undefined = source.store();
     if (store === undefined) throw givenUp('the primary was not moved', 'this node is not a voter');
     const { committed, revision } = await store.transact(transaction);
     await source.refresh();
     // Another node was faster. The next step follows from the state that it wrote.
-    if (!committed) return;
+    if (!committed) return false;
     void journal.tell({ kind: 'info', role: 'db', id, sentence: sentences.join('; ') });
     const known = decode(source.snapshot());
     const { database } = known;
-    if (database === undefined || database.move !== undefined) return;
+    if (database === undefined || database.move !== undefined) return true;
     const epoch = epochAt(known, revision);
     // The replicas are told at the same time as the primary, because its first commit waits for a replica that
     // acknowledges it. A replica that does not answer follows in its own cycle.
     void servers.turnAll(epoch, database.primary);
     await servers.turn(database.primary, epoch).catch(() => undefined);
+    return true;
   }
 
   /**

@@ -33,6 +33,9 @@ class Stage {
   /** The agent is killed after it has written this number of states. */
   diesAfter = Number.POSITIVE_INFINITY;
 
+  /** Runs once, just before the next write. */
+  beforeWrite: (() => Promise<void>) | undefined;
+
   async open(): Promise<this> {
     const decision = { primary: first, since, ackers: [second] };
     const put = {
@@ -67,6 +70,9 @@ class Stage {
           transact: async (transaction) => {
             if (this.diesAfter <= 0) throw new Error('the agent was killed');
             this.diesAfter -= 1;
+            const other = this.beforeWrite;
+            this.beforeWrite = undefined;
+            await other?.();
             return this.decisions.transact(transaction);
           },
           read: (prefix) => this.decisions.read(prefix),
@@ -241,4 +247,12 @@ describe('a move of the primary', () => {
     const stage = await new Stage().open();
     await expect(stage.mover().move({ ...wish, dryRun: false, command: randomUUID() })).rejects.toThrow(why);
   });
+});
+
+it('moves the primary although the leader has changed the ackers in the same moment', async () => {
+  const stage = await new Stage().open();
+  stage.beforeWrite = () => stage.decide({ ackers: [second, third] });
+  await stage.mover().move({ node: second, lost: false, dryRun: false, command: randomUUID() });
+
+  expect(stage.database()?.primary).toBe(second);
 });
