@@ -40,6 +40,8 @@ export function sharedFiles(view: View): FileSpec[] {
  * the applications look for it, as `showFolder` does. This also works while the servers are silent. `$$` is the process
  * that becomes GlusterFS. The folder `.meta` would show the password of the volume to all users, so it gets a name that no
  * path can contain.
+ *
+ * A client that finds no volume unmounts the hidden point again. `show` must not mount the empty folder then: it is in memory.
  */
 function mountScript(view: View): string {
   return lines(
@@ -52,11 +54,12 @@ function mountScript(view: View): string {
     'leave() { while [ -n "$(mounted "$1")" ]; do umount --lazy "$1" || break; done; }',
     'show() {',
     '  until [ -n "$(mounted "$hidden")" ]; do kill -0 $$ || exit; sleep 0.1; done',
-    `  mount --bind -o ${safeMountOptions} "$hidden" "$safe" && mount --bind "$safe" "$point"`,
+    `  mount --bind -o ${safeMountOptions} "$hidden" "$safe"`,
+    '  case "$(mounted "$safe")" in *" fuse.glusterfs "*) mount --bind "$safe" "$point" ;; esac',
     '  umount --lazy "$safe" "$hidden"',
     '}',
     'leave "$safe"; leave "$hidden"',
-    'case "$(mounted "$point")" in *" fuse.glusterfs "*) leave "$point" ;; esac',
+    'case "$(mounted "$point")" in *" fuse.glusterfs "* | *"/mounts/volume $point "*) leave "$point" ;; esac',
     'if [ -z "$(mounted "$point")" ]; then mkdir -p "$point" && chmod 0555 "$point"; fi',
     `mkdir -p -m 0700 ${hiddenMounts} "$hidden" "$safe"`,
     'show &',
