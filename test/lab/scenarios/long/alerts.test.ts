@@ -47,6 +47,13 @@ const untilRisk = (machine: LabMachine, wanted: string): Promise<true> =>
     { deadlineMs: settleMs, everyMs: 1_000 },
   );
 
+const makePrimary = (name: string): Promise<unknown> =>
+  eventually(
+    `${name} is the primary`,
+    async () => (await primaryOn(b1)) === name || muster(b1, 'db', 'switchover', name),
+    { deadlineMs: settleMs },
+  );
+
 async function open(count: number, others: number): Promise<void> {
   lab = await openLab({ machines: count + others });
   [b1, b2] = [lab.machine('b1'), lab.machine('b2')];
@@ -144,7 +151,7 @@ describe('three nodes and Prometheus', () => {
       ]);
     await stopped('tar -cf night.tar mysql');
     await waitForStatus(nodes, allHealthy(3), settleMs);
-    await muster(b1, 'db', 'switchover', primary.name);
+    await makePrimary(primary.name);
     await queryServer(primary, "INSERT INTO shop.entries (name, text) VALUES ('late', 'late')");
     await stopped('find mysql -mindepth 1 -delete; tar -xpf night.tar');
     const { next } = await hook.until(/has older data than/, settleMs);
@@ -152,9 +159,7 @@ describe('three nodes and Prometheus', () => {
   });
 
   test('two nodes lose power, and the web server of the third fails', async () => {
-    await eventually('b1 is the primary', () => muster(b1, 'db', 'switchover', 'b1'), {
-      deadlineMs: settleMs,
-    });
+    await makePrimary('b1');
     await Promise.all([b2.kill(), b3.kill()]);
     await during(b1, 'systemctl mask --now apache2', 'systemctl unmask apache2');
     await expectAlerts(
@@ -213,15 +218,13 @@ describe('two nodes', () => {
   });
 
   test('a replica without the last writes is promoted by force', async () => {
-    await eventually('b2 is the primary', () => muster(b1, 'db', 'switchover', 'b2'), {
-      deadlineMs: settleMs,
-    });
+    await makePrimary('b2');
     await b1.exec(['systemctl', 'mask', '--now', 'mariadb']);
     await untilRisk(b2, 'no-acker');
     await queryServer(b2, "INSERT INTO shop.entries (name, text) VALUES ('alone', 'alone')");
     await b2.kill();
     await b1.exec(['systemctl', 'unmask', 'mariadb']);
-    const promote = (): Promise<unknown> => muster(b1, 'db', 'promote', 'b1', '--force', '--yes');
+    const promote = (): Promise<unknown> => muster(b1, 'db', 'promote', 'b1', '--yes');
     await eventually('b1 is promoted', promote, { deadlineMs: settleMs, everyMs: 2_000 });
     await b2.start();
     await expectAlerts(1, /two versions of the databases/);
