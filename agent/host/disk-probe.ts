@@ -63,7 +63,12 @@ export class DiskProbe {
     const argv = ['df', '--block-size=1M', '--output=file,avail,size,target', '--', ...folders] as const;
     // df also reports the other folders if one does not exist.
     const ended = await this.#commands.run(argv, { timeoutMs: patienceMs }).catch(() => undefined);
-    return ended === undefined ? this.#known : new Map(ended.stdout.split('\n').flatMap(spaceIn));
+    if (ended === undefined) return this.#known;
+    // A file system that was shut down after errors answers no question. Its folders still exist.
+    const broken = [...this.#known].filter(([folder]) =>
+      ended.stderr.includes(`${folder}: Input/output error`),
+    );
+    return new Map([...broken, ...ended.stdout.split('\n').flatMap(spaceIn)]);
   }
 
   async #write(folder: string): Promise<Written> {

@@ -163,6 +163,15 @@ export const sampleInputs: Inputs = {
     },
   ],
   updateRun: { node: first, startedAt: at, endedAt: at, failure: 'it failed' },
+  settingsRollout: {
+    web: {},
+    revision: 3,
+    node: first,
+    canarySeconds: 60,
+    since: at,
+    servedSince: at,
+    failed: 'it failed',
+  },
   domains: { [first]: 'rack1' },
 };
 

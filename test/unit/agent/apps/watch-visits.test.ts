@@ -50,7 +50,7 @@ it('reports the visits of a node during a rollout, and nothing afterwards', asyn
     'visits.shop': 'r1 1 1 20 1',
     'error.shop': 'GET / answers 500',
   });
-  expect(await decide({ shop: to([2, 1]) })).toEqual({ 'visits.shop': 'r2 0 0 0' });
+  expect(await decide({ shop: to([2, 1]) })).toEqual({ 'visits.shop': 'r2 0 0 0 0' });
   expect(await decide({})).toEqual({});
   expect(log).toEqual(['reads shop', 'stops']);
   stop.abort();

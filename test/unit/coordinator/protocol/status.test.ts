@@ -91,10 +91,10 @@ test('the verdict names the problem of the asked node first', () => {
   );
 });
 
-test('the verdict names two problems and counts the others', () => {
+test('the verdict begins with the number of the lost nodes if there are many', () => {
   const view = viewOfNodes([1, 2, 3, 4].map((k) => nodeView(k, k > 1 ? { verdict: 'dead' } : {})));
 
-  expect(report(view).verdict.sentence).toBe('Degraded: b2 is dead; b3 is dead; and 1 more.');
+  expect(report(view).verdict.sentence).toBe('Degraded: 3 of 4 nodes do not answer (b2, b3, b4).');
 });
 
 test.each<[string, View, typeof decisions, string[]]>([
