@@ -53,3 +53,14 @@ it('reports a disk as silent if the programs have to be ended, with the last kno
   const root = { on: '/', state: 'silent', freeMiB: 5_000, sizeMiB: 20_480 };
   expect((await probe.look(['/var/log'])).get('/var/log')).toEqual(root);
 });
+
+it('reports a file system that was shut down, although df no longer lists it', async () => {
+  const before = new FakeCommands({ df: { stdout: space }, dd: {} });
+  const broken = { exitCode: 1, stderr: 'df: /var/log: Input/output error\n' };
+  let commands = before;
+  const probe = new DiskProbe({ run: (argv, options) => commands.run(argv, options) });
+  await probe.look(['/var/log']);
+  commands = new FakeCommands({ df: broken, dd: broken });
+
+  expect((await probe.look(['/var/log'])).get('/var/log')?.state).toBe('failing');
+});
