@@ -164,7 +164,7 @@ export const sampleInputs: Inputs = {
   ],
   updateRun: { node: first, startedAt: at, endedAt: at, failure: 'it failed' },
   settingsRollout: {
-    web: {},
+    web: { workers: 8 },
     revision: 3,
     node: first,
     canarySeconds: 60,
