@@ -46,7 +46,7 @@ import { pinOf } from './identity/pin.ts';
 import { requireRenewer } from './identity/renewal.ts';
 import { authorityKeysOf } from './identity/signatures.ts';
 import { copySigner } from './identity/signed-copy.ts';
-import { inspectToken, listTokens } from './identity/tokens.ts';
+import { listTokens } from './identity/tokens.ts';
 import type { ApplicationHandle } from './leader/operator/app-decider.ts';
 import { createDecider } from './leader/operator/create-decider.ts';
 import type { Decider } from './leader/operator/decider.ts';
@@ -151,7 +151,6 @@ export function agentHandle(parts: HandleParts): AgentHandle {
     rotations: () => known()?.rotations ?? [],
     place: parts.place,
     tokens: () => listTokens(knownOf(parts), clock.now()),
-    inspect: (token) => inspectToken(token, known()?.tokens ?? {}, clock.now()),
     requireToken: (tokenId, secret) =>
       requireHeldToken(known()?.tokens ?? {}, { tokenId, secret }, clock.now()),
     requireRenewer: async (request) => {

@@ -39,7 +39,7 @@ import type { PayloadFiles } from '../host/payload-files.ts';
 import type { ShownKey } from '../identity/certificate-proof.ts';
 import type { DeployKeyHandle } from '../identity/deploy-keys.ts';
 import type { RenewRequest } from '../identity/renewal.ts';
-import type { InspectedToken, ListedToken } from '../identity/tokens.ts';
+import type { ListedToken } from '../identity/tokens.ts';
 import type { ApplicationHandle } from '../leader/operator/app-decider.ts';
 import type { Decider } from '../leader/operator/decider.ts';
 import type { LogsHandle } from '../logs/logs-handle.ts';
@@ -177,8 +177,6 @@ export interface AgentHandle {
   /** Where a joining machine finds this node, and the pin of the node's key. */
   place(): Promise<TokenPlace>;
   tokens(): readonly ListedToken[];
-  /** Throws `token-refused` for a damaged token. */
-  inspect(token: string): InspectedToken;
   /** Checks that a client holds a token that is good now. Throws `token-refused`. */
   requireToken(tokenId: string, secret: string): void;
   /** Checks that a node asks for its own certificate, as far as this node knows. Throws `node-refused`. */

@@ -8,7 +8,7 @@ import type { AppParts } from './router-parts.ts';
 const fromMachines = /^\/v1\/(join|renew|database\/turn)$/;
 
 /** Requests that concern only this machine, or that are checked by the node that they concern. */
-const aboutThisMachine = /^\/v1\/(rejoin|tokens\/inspect|nodes\/[^/]+\/address)$/;
+const aboutThisMachine = /^\/v1\/(rejoin|nodes\/[^/]+\/address)$/;
 
 /** What a deploy key allows for its application: the method, and the path below the application. */
 const byDeployKey = /^(GET (\/logs|\/releases\/[^/]+\/errors)?|POST \/(archives|releases|rollback))$/;

@@ -6,7 +6,6 @@ import type { CommandId } from '../../roles/model/command.ts';
 import { MusterError } from '../../roles/model/errors.ts';
 import type { Clock, Decisions } from '../../roles/model/ports.ts';
 import {
-  decodeToken,
   encodeToken,
   secretHash,
   type Token,
@@ -108,22 +107,6 @@ export async function revokeToken({ decisions }: TokenParts, id: string): Promis
     const { committed } = await decisions.transact(ifUnchanged(snapshot, { put }));
     return committed ? revoked : undefined;
   });
-}
-
-/** The content of a pasted token without its secret, and its state in the cluster. */
-export interface InspectedToken extends Omit<Token, 'secret'> {
-  /** `unknown`: the token is not stored here. It belongs to another cluster, or it ended long ago. */
-  readonly state: TokenState | 'unknown';
-  readonly usesLeft?: number;
-}
-
-/** Reads a pasted token and compares it with the stored tokens. Throws `token-refused` for a damaged token. */
-export function inspectToken(text: string, tokens: DecisionSet['tokens'], now: Date): InspectedToken {
-  const { secret, ...content } = decodeToken(text);
-  const record = tokens[content.id];
-  if (record === undefined || record.secretHash !== secretHash(secret))
-    return { ...content, state: 'unknown' };
-  return { ...content, state: tokenState(record, now), usesLeft: record.usesLeft };
 }
 
 function endedLongAgo({ tokens }: DecisionSet, now: Date): string[] {

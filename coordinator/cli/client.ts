@@ -13,7 +13,6 @@ import {
   DoctorReport,
   type DrainChange,
   EventsReport,
-  InspectionReport,
   NodeReport,
   type PlaceableRole,
   PlanReport,
@@ -22,7 +21,6 @@ import {
   RemovalReport,
   type RoleChange,
   StatusReport,
-  type TokenInspection,
   TokenReport,
   type TokenRequest,
   TokensReport,
@@ -90,7 +88,6 @@ export interface Client
   tokens(): Promise<TokensReport>;
   createToken(request: TokenRequest): Promise<TokenReport>;
   revokeToken(id: string): Promise<ChangeReport>;
-  inspectToken(token: string): Promise<InspectionReport>;
   certificates(): Promise<CertificatesReport>;
   setCertificate(upload: CertificateUpload, dryRun?: boolean): Promise<ChangeReport>;
   requestCertificate(request: CertificateRequest, dryRun?: boolean): Promise<ChangeReport>;
@@ -180,11 +177,6 @@ export function createClient({ socketPath, signal, headers: always = {} }: Clien
     cache: () => ask(CacheReport, '/v1/cache'),
     caches: () => ask(CachesReport, '/v1/cache/status'),
     purge: (body) => ask(PurgeReport, '/v1/cache/purge', { method: 'POST', body }),
-    inspectToken: (token) =>
-      ask(InspectionReport, '/v1/tokens/inspect', {
-        method: 'POST',
-        body: { token } satisfies TokenInspection,
-      }),
     certificates: () => ask(CertificatesReport, certificatesPath),
     setCertificate: (body, dryRun) =>
       ask(ChangeReport, `${certificatesPath}${dry(dryRun)}`, { method: 'POST', body }),

@@ -179,8 +179,8 @@ export const TokenReport = z.strictObject({
 });
 export type TokenReport = z.infer<typeof TokenReport>;
 
-/** The state of a token. `unknown`: the token is from another cluster, or expired long ago. */
-export const TokenState = z.enum(['good', 'expired', 'used up', 'revoked', 'unknown']);
+/** The state of a token. */
+export const TokenState = z.enum(['good', 'expired', 'used up', 'revoked']);
 export type TokenState = z.infer<typeof TokenState>;
 
 /** `GET /v1/tokens`, the latest expiry first. `DELETE /v1/tokens/<id>` revokes one and answers a ChangeReport. */
@@ -199,19 +199,6 @@ export const TokensReport = z.strictObject({
   ),
 });
 export type TokensReport = z.infer<typeof TokensReport>;
-
-/** The body of `POST /v1/tokens/inspect`, only over the local socket. */
-export const TokenInspection = z.strictObject({ token: z.string() });
-export type TokenInspection = z.infer<typeof TokenInspection>;
-
-/** Its answer: the content of the token without its secret, and what the cluster knows about it. */
-export const InspectionReport = z.strictObject({
-  schemaVersion: z.literal(schemaVersion),
-  ...Token.omit({ secret: true }).shape,
-  state: TokenState,
-  usesLeft: z.int().optional(),
-});
-export type InspectionReport = z.infer<typeof InspectionReport>;
 
 /** The body of `POST /v1/certificates`: a certificate of the operator, as PEM, with its key. */
 export const CertificateUpload = z.strictObject({

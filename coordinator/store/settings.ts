@@ -8,6 +8,13 @@ import type { Settings } from '../../roles/registry.ts';
  */
 const ownSections: readonly (keyof Settings)[] = ['mail', 'alerts', 'metrics', 'logs'];
 
+/** Keys that former versions of muster stored, and that no longer exist. */
+const retiredKeys: Readonly<Record<string, string>> = {
+  balancer: 'requestTimeoutSeconds',
+  cache: 'fileSeconds',
+  web: 'workerMemoryMiB',
+};
+
 /** The decisions that contain the settings. */
 export function splitSettings({ updates, ...settings }: Settings): {
   readonly settings: Readonly<Record<string, unknown>>;
@@ -23,7 +30,7 @@ export function splitSettings({ updates, ...settings }: Settings): {
   };
 }
 
-/** The settings that these decisions contain. Sections of later versions are left out. */
+/** The settings that these decisions contain. Retired keys and sections of later versions are left out. */
 export function joinSettings({
   settings,
   sections,
@@ -32,8 +39,13 @@ export function joinSettings({
   const own = ownSections.flatMap((name) => (name in sections ? [[name, sections[name]] as const] : []));
   // A former version of muster did not store `updates`.
   return {
-    ...(settings as object | undefined),
+    ...Object.fromEntries(Object.entries(settings ?? {}).map(withoutRetired)),
     ...Object.fromEntries(own),
     updates: updates ?? UpdateSettings.parse({}),
   };
+}
+
+function withoutRetired([name, section]: [string, unknown]): [string, unknown] {
+  if (typeof section !== 'object' || section === null || !(name in retiredKeys)) return [name, section];
+  return [name, Object.fromEntries(Object.entries(section).filter(([key]) => key !== retiredKeys[name]))];
 }

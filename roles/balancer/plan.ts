@@ -2,6 +2,7 @@ import { cachedSettingsOf } from '../model/cacheable.ts';
 import { ownDebian } from '../model/debian-releases.ts';
 import { restartDropIn } from '../model/drop-in.ts';
 import { ensureFiles, ensurePackages, ensureService, serviceFingerprint } from '../model/ensure.ts';
+import { serverTimeoutSeconds } from '../model/request-timeout.ts';
 import { type SecretText, sourceOf } from '../model/secret.ts';
 import type { FileSpec, Step } from '../model/step.ts';
 import { selfOf, type View } from '../model/view.ts';
@@ -97,8 +98,9 @@ function configFiles({ view, settings, observed }: Input): FileSpec[] {
   const cached = cachedSettingsOf(view);
   const slots = allSlots(view, observed);
   const workers = workerPaths(view, slots.groups);
+  const limits = { maxConnections, threads, timeoutSeconds: serverTimeoutSeconds(view) };
   const config = (all: AllSlots): string | SecretText =>
-    haproxyConfig({ settings, maxConnections, threads, shares, cached, workers, ...all, ...frontends });
+    haproxyConfig({ settings, ...limits, shares, cached, workers, ...all, ...frontends });
   const content = config(slots);
   const empty = config({
     web: [],

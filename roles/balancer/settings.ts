@@ -44,12 +44,6 @@ export const BalancerSettings = z.strictObject({
     .describe(
       'The most client connections that one balancer accepts; auto is 10,000. The limit of the machine may be lower.',
     ),
-  requestTimeoutSeconds: z
-    .int()
-    .min(1)
-    .max(3_600)
-    .default(60)
-    .describe('How long a web server may take to start its answer. After that the client gets status 504.'),
   https: z
     .enum(['redirect', 'both', 'off'])
     .default('redirect')

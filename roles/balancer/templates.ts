@@ -17,6 +17,8 @@ export interface HaproxyInput extends Omit<FrontendInput, 'settings' | 'groups'>
   readonly settings: BalancerSettings;
   /** One thread per core. HAProxy itself would count the cores of the host, not those that a cgroup allows. */
   readonly threads: number;
+  /** How long a web server may send nothing. */
+  readonly timeoutSeconds: number;
 }
 
 /** How long a client may keep an idle connection: long enough for a page, its pictures and the next click. */
@@ -35,7 +37,7 @@ export function haproxyConfig(input: HaproxyInput): string | SecretText {
     '',
     ...global(input),
     '',
-    ...defaults(input.settings),
+    ...defaults(input.timeoutSeconds),
     '',
     ...frontends(input),
     '',
@@ -58,7 +60,7 @@ export function haproxyConfig(input: HaproxyInput): string | SecretText {
     ...[...new Set(input.workers.map(({ suffix }) => suffix))].flatMap((suffix) =>
       workersBackend(input.groups.find((group) => group.suffix === suffix)?.slots ?? input.web, suffix),
     ),
-    ...cacheBackend(input.cache, input.settings.requestTimeoutSeconds),
+    ...cacheBackend(input.cache, input.timeoutSeconds),
     '',
     ...pagesTable(),
     '',
@@ -89,7 +91,7 @@ function global(input: HaproxyInput): (string | SecretText)[] {
   ];
 }
 
-function defaults(settings: BalancerSettings): string[] {
+function defaults(timeoutSeconds: number): string[] {
   return [
     'defaults',
     '  mode http',
@@ -108,7 +110,7 @@ function defaults(settings: BalancerSettings): string[] {
     '  timeout connect 500ms',
     // Apache ends requests whose body comes too slowly.
     `  timeout client ${slowClientSeconds}s`,
-    `  timeout server ${settings.requestTimeoutSeconds}s`,
+    `  timeout server ${timeoutSeconds}s`,
     '  timeout queue 10s',
     '  timeout tunnel 1h',
     '  timeout check 2s',

@@ -50,7 +50,6 @@ export function filesOf(view: View, settings: CacheSettings): FileSpec[] {
         keysMiB: keysMiB(memoryOf(selfOf(view), 'cache')),
         pagesMiB: pagesMiB(settings, hardware.disk.sizeMiB),
         freeMiB: freeMiB(hardware.disk.sizeMiB),
-        fileSeconds: settings.fileSeconds,
         staticHost: settings.staticHost !== null,
         balancers: carriersOf(view, 'balancer').map((node) => node.record.address),
       }),

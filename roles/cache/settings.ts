@@ -16,14 +16,6 @@ export const CacheSettings = z.strictObject({
     .describe(
       'The most memory for the sessions of one application on each cache; auto is a sixteenth of the memory. A change restarts memcached on all caches, which ends all sessions.',
     ),
-  fileSeconds: z
-    .int()
-    .min(1)
-    .max(86_400)
-    .default(10)
-    .describe(
-      'How long a cache uses a static file if the web server sets no time. Then it asks the web server whether the file has changed.',
-    ),
   ...CachedSettings.shape,
 });
 export type CacheSettings = z.infer<typeof CacheSettings>;

@@ -14,11 +14,13 @@ export interface NginxInput {
   readonly keysMiB: number;
   readonly pagesMiB: number;
   readonly freeMiB: number;
-  readonly fileSeconds: number;
   readonly staticHost: boolean;
   /** The addresses of the balancers to which nginx keeps connections open. */
   readonly balancers: readonly string[];
 }
+
+/** How long a static file is used if the web server sets no time. Then nginx asks whether it has changed. */
+const fileSeconds = 10;
 
 /** A page that nobody requests for a week is deleted, fresh or not. */
 const unusedDays = 7;
@@ -110,7 +112,7 @@ export function nginxConfig(input: NginxInput): string {
     '    location / {',
     ...(input.staticHost ? [`      if (${variable(staticHeader)}) { return 418; }`] : []),
     ...fetching,
-    `      proxy_cache_valid 200 ${input.fileSeconds}s;`,
+    `      proxy_cache_valid 200 ${fileSeconds}s;`,
     `      proxy_no_cache $pass $large ${body};`,
     '    }',
     ...(input.staticHost ? staticLocation : []),

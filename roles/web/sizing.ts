@@ -5,12 +5,15 @@ import type { WebSettings } from './settings.ts';
  */
 const workersPerCore = 24;
 
+/** The usual memory of a PHP worker that runs WordPress. For larger applications, operators set `web.workers`. */
+const workerMemoryMiB = 40;
+
 const fewestWorkers = 4;
 
 /** How many PHP requests a node handles at a time. `memoryMiB` is the part of its memory that the role may use. */
 export function phpWorkers(settings: WebSettings, hardware: { cores: number; memoryMiB: number }): number {
   if (settings.workers !== 'auto') return settings.workers;
-  const byMemory = Math.floor(hardware.memoryMiB / settings.workerMemoryMiB);
+  const byMemory = Math.floor(hardware.memoryMiB / workerMemoryMiB);
   const byCores = Math.ceil(hardware.cores * workersPerCore);
   return Math.max(fewestWorkers, Math.min(byMemory, byCores));
 }

@@ -1,5 +1,6 @@
 import { parseArgs } from 'node:util';
 import { benchChain, benchChainOfThree } from './chain.ts';
+import { benchDemo } from './demo.ts';
 import { benchDeploy } from './deploy.ts';
 import { benchFailover } from './failover.ts';
 import { say } from './figures.ts';
@@ -22,8 +23,8 @@ import { benchSwitchover, benchWriteGap } from './write-gap.ts';
 
 /**
  * `npm run bench -- [PART …] [--runs N]` measures the values of docs/benchmarks.md: these parts, or all of them. Each
- * part takes less than 40 minutes. Fewer runs than the default are only good for a test. membership
- * also has the options [--stage NAME …] [--minutes N] [--cut-minutes N].
+ * part but demo takes less than 40 minutes. Fewer runs than the default are only good for a test. membership
+ * also has the options [--stage NAME …] [--minutes N] [--cut-minutes N], and demo has [--seed FIRST].
  */
 const parts: Readonly<Record<string, (runs?: number) => Promise<void>>> = {
   install: benchInstall,
@@ -49,12 +50,14 @@ const parts: Readonly<Record<string, (runs?: number) => Promise<void>>> = {
   galera: benchGalera,
   files: benchFiles,
   'files-three': benchFilesOfThree,
+  demo: (times) => benchDemo(times, count('seed')),
 };
 
 const { values, positionals: wanted } = parseArgs({
   allowPositionals: true,
   options: {
     runs: { type: 'string' },
+    seed: { type: 'string' },
     minutes: { type: 'string' },
     'cut-minutes': { type: 'string' },
     stage: { type: 'string', multiple: true },
@@ -74,7 +77,7 @@ for (const name of wanted.length > 0 ? wanted : Object.keys(parts)) {
   await parts[name]?.(runs);
 }
 
-function count(option: 'runs' | 'minutes' | 'cut-minutes'): number | undefined {
+function count(option: 'runs' | 'seed' | 'minutes' | 'cut-minutes'): number | undefined {
   const text = values[option];
   if (text === undefined) return undefined;
   const number = Number(text);

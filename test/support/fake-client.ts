@@ -9,7 +9,7 @@ import { type ChangeReport, type NodeReport, schemaVersion } from '../../coordin
 import { type SettingsChange, type SettingsReport } from '../../coordinator/protocol/settings.ts';
 import { devicesIn } from '../../roles/model/devices.ts';
 import { MusterError } from '../../roles/model/errors.ts';
-import { decodeToken, encodeToken, type Token } from '../../roles/model/token.ts';
+import { encodeToken, type Token } from '../../roles/model/token.ts';
 import type { NodeView, View } from '../../roles/model/view.ts';
 import { fakeApplications } from './fake-applications.ts';
 import { backupAnswers } from './fake-backups.ts';
@@ -170,7 +170,7 @@ function certificateAnswers(orders: string[]): CertificateAnswers {
   };
 }
 
-type TokenAnswers = Pick<Client, 'tokens' | 'createToken' | 'revokeToken' | 'inspectToken'>;
+type TokenAnswers = Pick<Client, 'tokens' | 'createToken' | 'revokeToken'>;
 
 function tokenAnswers(orders: string[]): TokenAnswers {
   return {
@@ -191,10 +191,6 @@ function tokenAnswers(orders: string[]): TokenAnswers {
       if (id !== sampleToken.id) refuse('not-found', id);
       orders.push(`${id} revoked`);
       return { schemaVersion, sentence: `${id} is revoked` };
-    },
-    inspectToken: async (text) => {
-      const { secret: _, ...token } = decodeToken(text);
-      return { schemaVersion, ...token, state: 'good', usesLeft: 9 };
     },
   };
 }

@@ -1,6 +1,5 @@
 import * as z from 'zod';
 import type { AgentHandle } from '../../agent/api/agent-handle.ts';
-import { inspectToken } from '../../agent/identity/tokens.ts';
 import type { Decider } from '../../agent/leader/operator/decider.ts';
 import { History } from '../../agent/metrics/history.ts';
 import { type PlaceInput, placeableRoles } from '../../coordinator/decide/place-input.ts';
@@ -153,7 +152,6 @@ export function fakeHandle(part: Partial<AgentHandle> = {}): FakeHandle {
     rotations: () => [],
     place: async () => ({ addresses: ['10.0.0.5'], pin: samplePin }),
     tokens: () => [],
-    inspect: (token) => inspectToken(token, {}, new Date(0)),
     requireToken: (tokenId) => {
       if (tokenId === goodToken) return;
       throw new MusterError('token-refused', {

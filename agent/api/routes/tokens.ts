@@ -1,8 +1,6 @@
 import * as z from 'zod';
 import {
-  type InspectionReport,
   schemaVersion,
-  TokenInspection,
   TokenPlace,
   type TokenReport,
   type TokensReport,
@@ -19,7 +17,7 @@ import { done } from './nodes.ts';
 const Asked = z.strictObject({ ...TokenOptions.shape, place: TokenPlace.optional() });
 
 /** `/v1/tokens`: the tokens that machines join with. */
-export function tokenRoutes(app: App, { handle, access }: Pick<AppParts, 'handle' | 'access'>): void {
+export function tokenRoutes(app: App, { handle }: Pick<AppParts, 'handle'>): void {
   app.get('/v1/tokens', (c) => {
     const tokens = handle.tokens().map(({ state, record }) => {
       const { id, createdAt, expiresAt, usesLeft, admitted } = record;
@@ -47,11 +45,4 @@ export function tokenRoutes(app: App, { handle, access }: Pick<AppParts, 'handle
     const id = parse(TokenId, c.req.param('id'));
     return decide(c, handle, async (decider) => done(await decider.revokeToken(id)));
   });
-
-  if (access === 'local') {
-    app.post('/v1/tokens/inspect', ...jsonBody, async (c) => {
-      const { token } = await bodyOf(c, TokenInspection);
-      return c.json({ schemaVersion, ...handle.inspect(token) } satisfies InspectionReport);
-    });
-  }
 }

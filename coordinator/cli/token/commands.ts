@@ -47,15 +47,4 @@ export function tokenVerbs(program: Command, context: Context, exit: (code: numb
       const { change } = await import('../change.ts');
       exit(await change(context, options, (client) => client.revokeToken(id)));
     });
-
-  declareVerb(token, 'inspect', {
-    description: 'Shows the content and the state of a token, without its secret.',
-    examples: ['muster token inspect muster1.…'],
-    exits: ['ok', 'failure', 'unreachable'],
-  })
-    .argument('<TOKEN>', 'the whole token')
-    .option('--json', 'print the report as JSON')
-    .action(async (text: string, options: AsData) => {
-      exit(await (await import('./verbs.ts')).tokenInspect(context, text, options));
-    });
 }

@@ -1,4 +1,4 @@
-import type { InspectionReport, TokenReport, TokenState, TokensReport } from '../../protocol/cluster.ts';
+import type { TokenReport, TokenState, TokensReport } from '../../protocol/cluster.ts';
 import { table } from '../render/table.ts';
 import { oneLine, type Paint } from '../render/text.ts';
 import { beforeOrAfter } from '../render/time.ts';
@@ -33,23 +33,6 @@ export function renderTokens({ tokens }: TokensReport, now: Date, paint: Paint):
   ]);
   const [titles = '', ...lines] = table(columns, rows);
   return `${[paint('dim', titles), ...lines].join('\n')}\n`;
-}
-
-/** The content of a token without its secret, and its state. */
-export function renderInspection(report: InspectionReport, now: Date, paint: Paint): string {
-  const { id, state, clusterId, addresses, pin, expiresAt, usesLeft } = report;
-  const lines = [
-    ['token', id],
-    ['state', stateText(state, paint)],
-    ['expires', `${expiresAt} (${beforeOrAfter(new Date(expiresAt), now)})`],
-    ...(usesLeft === undefined ? [] : [['uses left', String(usesLeft)]]),
-    ['cluster', clusterId],
-    ['addresses', addresses.join(', ')],
-    ['pin', pin],
-  ];
-  return `${table([{ title: '' }, { title: '' }], lines)
-    .slice(1)
-    .join('\n')}\n`;
 }
 
 function stateText(state: TokenState, paint: Paint): string {

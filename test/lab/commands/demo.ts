@@ -22,7 +22,15 @@ import { Session } from '../harness/sessions.ts';
 import { vip } from '../harness/visitors.ts';
 import { waitForVoters } from '../harness/voters.ts';
 import { needPayload } from './cluster.ts';
-import { ledgerLines, type Pauses, type Plug, pausesText, plugsOf, seconds } from './demo-story.ts';
+import {
+  ledgerLines,
+  type Pauses,
+  type Plug,
+  pausesText,
+  plugsOf,
+  seconds,
+  type Totals,
+} from './demo-story.ts';
 import { clear } from './down.ts';
 
 const shop = { address: vip, host: sampleHost, entriesPerSecond: 10, uploadsPerSecond: 1 };
@@ -46,8 +54,8 @@ class Demo {
     this.#print = print;
   }
 
-  /** Returns whether nothing was lost. `backup`: an empty folder of the host. */
-  async play(seed: number, backup: string): Promise<boolean> {
+  /** `backup`: an empty folder of the host. */
+  async play(seed: number, backup: string): Promise<Totals> {
     const password = await this.#serve(seed, backup);
     this.#print('All three machines are wiped. Only the backup is left.');
     await using lab = await openLab({ machines: 3 });
@@ -56,10 +64,9 @@ class Demo {
     const acknowledged = this.#ledgers.flatMap((one) =>
       one.acknowledged('entry').concat(one.acknowledged('upload')),
     ).length;
-    const lostSessions = this.#session.lost;
-    for (const line of ledgerLines({ acknowledged, lost, lostSessions, pauses: this.#pauses }))
-      this.#print(line);
-    return acknowledged > 0 && lost + lostSessions === 0;
+    const totals = { acknowledged, lost, lostSessions: this.#session.lost, pauses: this.#pauses };
+    for (const line of ledgerLines(totals)) this.#print(line);
+    return totals;
   }
 
   /** Runs the shop through all power losses. Returns the password of its backup. */
@@ -167,21 +174,34 @@ const interruption = (): Promise<'interrupted'> =>
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => resolve('interrupted'));
   });
 
-/** Shows on three machines what muster does, and removes the machines. Ctrl-C removes them at once. Fails if something is lost. */
-export async function demo(seed: number, write: (line: string) => void): Promise<void> {
+/** Plays the demo once, and removes its machines. Each line starts with the time since the start. */
+export async function playDemo(seed: number, write: Print): Promise<Totals> {
   needPayload();
-  const begun = performance.now();
-  let interrupted = false;
-  const print: Print = (sentence) => {
-    // After an interruption, running steps continue for a moment. They print nothing.
-    if (!interrupted) write(`${seconds(performance.now() - begun).padStart(8)}  ${sentence}`);
-  };
+  const begunMs = performance.now();
   const backup = await mkdtemp(join(tmpdir(), 'muster-demo-'));
-  process.once('exit', () => rmSync(backup, { recursive: true }));
-  const ended = await Promise.race([new Demo(print).play(seed, backup), interruption()]);
-  if (ended === false) process.exitCode = 1;
-  if (ended !== 'interrupted') return;
-  print('Interrupted. Removing the lab.');
+  const remove = (): void => rmSync(backup, { recursive: true });
+  process.once('exit', remove);
+  const print: Print = (sentence) =>
+    write(`${seconds(performance.now() - begunMs).padStart(8)}  ${sentence}`);
+  const totals = await new Demo(print).play(seed, backup);
+  process.off('exit', remove);
+  remove();
+  return totals;
+}
+
+/** Shows on three machines what muster does. Ctrl-C removes them at once. Fails if something is lost. */
+export async function demo(seed: number, write: Print): Promise<void> {
+  let interrupted = false;
+  // After an interruption, running steps continue for a moment. They print nothing.
+  const played = playDemo(seed, (line) => {
+    if (!interrupted) write(line);
+  });
+  const ended = await Promise.race([played, interruption()]);
+  if (ended !== 'interrupted') {
+    if (ended.acknowledged === 0 || ended.lost + ended.lostSessions > 0) process.exitCode = 1;
+    return;
+  }
+  write('Interrupted. Removing the lab.');
   interrupted = true;
   await withLock(clear);
   process.exit(interruptedCode);

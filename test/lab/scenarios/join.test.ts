@@ -318,7 +318,6 @@ describe('a cluster that grows, loses machines and is attacked', () => {
     { words: ['token', 'create', '--uses', '0'], message: /0/ },
     { words: ['token', 'create', '--minutes', 'many'], message: /many/ },
     { words: ['token', 'revoke', 'tnone'], message: /tnone/ },
-    { words: ['token', 'inspect', 'muster1.cut'], message: /token/ },
     { words: ['settings', 'set', 'cluster.vip=10.77.0.300', '--yes'], message: /10\.77\.0\.300/ },
   ])('`muster $words` fails with a usage error and changes nothing', async ({ words, message }) => {
     const before = await nodesSeenBy(b1);

@@ -31,7 +31,6 @@ test.each<[string, Call, readonly Access[]]>([
   ['/v1/upgrade', post, ['local', 'certified']],
   ['/v1/nodes/b1/address', put, ['certified']],
   ['/v1/rejoin', post, ['certified']],
-  ['/v1/tokens/inspect', post, ['certified']],
   ['/v1/join', post, ['local']],
   ['/v1/renew', post, ['local']],
   ['/v1/database/turn', post, ['local']],

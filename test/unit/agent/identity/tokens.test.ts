@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import { admit } from '../../../../agent/identity/admit.ts';
-import { createToken, inspectToken, listTokens, revokeToken } from '../../../../agent/identity/tokens.ts';
+import { createToken, listTokens, revokeToken } from '../../../../agent/identity/tokens.ts';
 import { decisionsPrefix, keyOf } from '../../../../coordinator/store/keys.ts';
 import { MemoryDecisions } from '../../../../coordinator/store/memory.ts';
-import { decodeToken, encodeToken, TokenOptions } from '../../../../roles/model/token.ts';
+import { decodeToken, TokenOptions } from '../../../../roles/model/token.ts';
 import {
   type AdmittingCluster,
   admittingCluster,
@@ -100,28 +100,5 @@ describe('a revoked token', () => {
     const key = cluster.ca.privateKeyPem;
     cluster.decisions.meanwhile.push(() => admit(cluster, requestOf(token, key)));
     expect(await revokeToken(cluster, token.id)).toMatchObject({ revoked: true, usesLeft: 9 });
-  });
-});
-
-describe('the inspection of a pasted token', () => {
-  test('does not show the secret', async () => {
-    const { text, token } = await createToken(cluster, place, options);
-    const { tokens } = await cluster.known();
-    const found = inspectToken(text, tokens, cluster.clock.now());
-    expect(found).toMatchObject({ id: token.id, clusterId, state: 'good', usesLeft: 10 });
-    expect(JSON.stringify(found)).not.toContain(token.secret);
-  });
-
-  test('reports an unknown token', async () => {
-    const { token, text } = await createToken(cluster, place, options);
-    expect(inspectToken(text, {}, cluster.clock.now()).state).toBe('unknown');
-    const forged = encodeToken({ ...token, secret: Buffer.alloc(16).toString('base64url') });
-    expect(inspectToken(forged, (await cluster.known()).tokens, cluster.clock.now()).state).toBe('unknown');
-  });
-
-  test('refuses a damaged token', () => {
-    expect(() => inspectToken('muster1.abc', {}, cluster.clock.now())).toThrow(
-      expect.objectContaining({ code: 'token-refused' }),
-    );
   });
 });

@@ -120,7 +120,6 @@ const removal = { ...change, removed: false };
 const fake = fakeClient();
 const node = await fake.node('b1');
 const created = await fake.createToken({ uses: 1 });
-const inspection = await fake.inspectToken(created.token);
 
 test.each<[string, (client: Client) => Promise<unknown>, object, string, string]>([
   ['drain', (c) => c.drainNode('b1', true), change, 'PUT /v1/nodes/b1/drained', '{"drained":true}'],
@@ -144,7 +143,6 @@ test.each<[string, (client: Client) => Promise<unknown>, object, string, string]
   ['tokens', (c) => c.tokens(), { schemaVersion: 1, tokens: [] }, 'GET /v1/tokens', ''],
   ['a node', (c) => c.node('b1'), node, 'GET /v1/nodes/b1', ''],
   ['create', (c) => c.createToken({ uses: 1 }), created, 'POST /v1/tokens', '{"uses":1}'],
-  ['inspect', (c) => c.inspectToken('t'), inspection, 'POST /v1/tokens/inspect', '{"token":"t"}'],
   ['revoke', (c) => c.revokeToken('t?'), change, 'DELETE /v1/tokens/t%3F', ''],
 ])('the request for: %s', async (_, call, answer, line, body) => {
   const received: string[] = [];

@@ -73,7 +73,6 @@ test.each<[string, 'PUT' | 'POST']>([
   ['/v1/nodes/b1/drained', 'PUT'],
   ['/v1/nodes/b1/roles/web', 'PUT'],
   ['/v1/tokens', 'POST'],
-  ['/v1/tokens/inspect', 'POST'],
   ['/v1/join', 'POST'],
   ['/v1/renew', 'POST'],
 ])('%s accepts only JSON up to 256 KiB', async (path, method) => {

@@ -1,17 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { expect, test } from 'vitest';
 import type { AgentHandle } from '../../../../agent/api/agent-handle.ts';
-import { createToken, inspectToken } from '../../../../agent/identity/tokens.ts';
+import { createToken } from '../../../../agent/identity/tokens.ts';
 import type { Decider } from '../../../../agent/leader/operator/decider.ts';
-import {
-  ChangeReport,
-  InspectionReport,
-  TokenReport,
-  TokensReport,
-} from '../../../../coordinator/protocol/cluster.ts';
+import { ChangeReport, TokenReport, TokensReport } from '../../../../coordinator/protocol/cluster.ts';
 import type { PeerRequest } from '../../../../coordinator/protocol/peer-client.ts';
 import { admittingCluster, authorityOf } from '../../../support/admitting-cluster.ts';
-import { calledApp, errorIn, shownBy } from '../../../support/called-app.ts';
+import { calledApp, errorIn } from '../../../support/called-app.ts';
 import { fakeHandle, goodToken } from '../../../support/fake-handle.ts';
 
 const place = { addresses: ['10.0.0.9'], pin: `sha256//${'B'.repeat(43)}=` };
@@ -81,17 +76,4 @@ test('the list of tokens has no hashes, and a token is revoked by its id', async
   const revoked = await app(`/v1/tokens/${record.id}`, { method: 'DELETE' });
   expect(ChangeReport.parse(await revoked.json()).sentence).toBe(`revoke ${record.id}`);
   expect((await app('/v1/tokens/x', { method: 'DELETE' })).status).toBe(400);
-});
-
-test('`token inspect` works only over the local socket', async () => {
-  const cluster = await admittingCluster(await authorityOf());
-  const { text, token } = await createToken(cluster, place, { lifetimeMinutes: 60, uses: 2 });
-  const handle = fakeHandle({ inspect: (pasted) => inspectToken(pasted, {}, cluster.clock.now()) });
-  const call = { method: 'POST', body: { token: text } } as const;
-  const answer = await (await calledApp(handle)('/v1/tokens/inspect', call)).text();
-  expect(InspectionReport.parse(JSON.parse(answer))).toMatchObject({ id: token.id, state: 'unknown' });
-  expect(answer).not.toContain(token.secret);
-  const connection = shownBy('naaaaaaaaaaaa.muster');
-  const refused = await calledApp(handle, 'certified')('/v1/tokens/inspect', { ...call, connection });
-  expect(refused.status).toBe(405);
 });

@@ -18,3 +18,14 @@ it('the stored sections are the settings again, without those of later versions'
   const later = { ...stored, sections: { ...stored.sections, future: { a: 1 } } };
   expect(joinSettings(decode(seedSnapshot(later)))).toEqual(all);
 });
+
+it('keys that no longer exist do not make the stored settings invalid', () => {
+  const stored = splitSettings(all);
+  const settings = {
+    ...stored.settings,
+    balancer: { ...all.balancer, requestTimeoutSeconds: 60 },
+    cache: { ...all.cache, fileSeconds: 10 },
+    web: { ...all.web, workerMemoryMiB: 40 },
+  };
+  expect(Settings.parse(joinSettings(decode(seedSnapshot({ ...stored, settings }))))).toEqual(all);
+});

@@ -56,6 +56,14 @@ function each(change: string): readonly string[] {
 }
 
 describe('the plan of a balancer', () => {
+  it.each([
+    [5, 60],
+    [300, 300],
+  ])('if pages may take %i s, it waits %i s for a web server', (requestTimeoutSeconds, seconds) => {
+    const view = { ...bothReady, settings: { web: { requestTimeoutSeconds } } };
+    expect(configIn(planOf(view, nothingObserved))).toContain(`timeout server ${seconds}s\n  timeout queue`);
+  });
+
   it('sets up a new machine in this order: package, files, service', () => {
     const kinds = planOf(bothReady, nothingObserved).map((step) =>
       step.kind === 'service' ? step.action : step.kind,

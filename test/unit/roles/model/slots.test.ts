@@ -95,6 +95,7 @@ describe('slots in the file', () => {
   it('are the same after writing and reading', () => {
     const slots = [at('ready'), at('out', { number: 4 }), at('drain', { number: 5 })];
     const config = haproxyConfig({
+      timeoutSeconds: 60,
       settings: BalancerSettings.parse({}),
       maxConnections: 100,
       threads: 1,

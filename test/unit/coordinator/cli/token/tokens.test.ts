@@ -2,17 +2,13 @@ import { expect, test } from 'vitest';
 import { mostTokenMinutes, mostTokenUses } from '../../../../../coordinator/cli/arguments.ts';
 import {
   ChangeReport,
-  InspectionReport,
   schemaVersion,
   TokenReport,
   TokensReport,
 } from '../../../../../coordinator/protocol/cluster.ts';
-import { MusterError } from '../../../../../roles/model/errors.ts';
-import { encodeToken, TokenOptions } from '../../../../../roles/model/token.ts';
-import { fakeClient, sampleToken } from '../../../../support/fake-client.ts';
+import { TokenOptions } from '../../../../../roles/model/token.ts';
+import { fakeClient } from '../../../../support/fake-client.ts';
 import { muster } from '../../../../support/fake-context.ts';
-
-const text = encodeToken(sampleToken);
 
 test('create prints the commands to stdout, and the limits to stderr', async () => {
   const { code, stdout, stderr } = await muster('token create');
@@ -66,60 +62,10 @@ test('revoke prints the answer', async () => {
   expect((await muster('token revoke taaaaaaaaaaaa')).stdout).toBe('taaaaaaaaaaaa is revoked\n');
 });
 
-test('inspect prints the content and the state of the token', async () => {
-  const { stdout, stderr } = await muster(['token', 'inspect', text]);
-
-  expect(stdout).toBe(
-    [
-      'token      taaaaaaaaaaaa',
-      'state      good',
-      'expires    2026-01-01T13:00:00.000Z (in 54 min)',
-      'uses left  9',
-      'cluster    caaaaaaaaaaaa',
-      'addresses  10.77.0.11',
-      `pin        ${sampleToken.pin}`,
-      '',
-    ].join('\n'),
-  );
-  expect(stderr).toBe('');
-});
-
-const expired = { ...sampleToken, expiresAt: '2026-01-01T12:00:00.000Z' };
-
-test.each([
-  ['agent-unreachable', sampleToken, 'unknown'],
-  ['not-root', sampleToken, 'unknown'],
-  ['agent-unreachable', expired, 'expired'],
-] as const)(
-  'inspect after %s prints only the content of the token, and says so',
-  async (code, token, state) => {
-    const down = new MusterError(code, { what: 'no answer', why: 'w', next: 'n' });
-    const client = fakeClient({ inspectToken: () => Promise.reject(down) });
-
-    const outcome = await muster(['token', 'inspect', encodeToken(token), '--json'], { client });
-
-    const { secret: _, ...content } = token;
-    expect([outcome.code, JSON.parse(outcome.stdout)]).toEqual([0, { schemaVersion, ...content, state }]);
-    expect(outcome.stderr).toBe('The state of the token in the cluster is unknown: no answer.\n');
-  },
-);
-
-test.each([[], ['--json']])('inspect %s never prints the secret', async (...options) => {
-  const down = new MusterError('agent-unreachable', { what: 'no answer', why: 'w', next: 'n' });
-  const unreachable = fakeClient({ inspectToken: () => Promise.reject(down) });
-
-  for (const client of [fakeClient(), unreachable]) {
-    const { stdout, stderr } = await muster(['token', 'inspect', text, ...options], { client });
-    expect(stdout + stderr).not.toContain(sampleToken.secret);
-    expect(stdout + stderr).not.toContain(text);
-  }
-});
-
 test.each([
   ['token create --json', TokenReport],
   ['token ls --json', TokensReport],
   ['token revoke taaaaaaaaaaaa --json', ChangeReport],
-  [`token inspect ${text} --json`, InspectionReport],
 ])('%s prints only JSON', async (line, schema) => {
   const { stdout, stderr } = await muster(line, { colour: true, terminal: true });
 
