@@ -73,14 +73,13 @@ function serverRisks(view: View, writable: boolean): Risk[] {
   const primary = carriers.find(({ record }) => record.id === database?.primary);
   const isAlone = view.nodes.filter(({ record }) => record.witness !== true).length < 2;
   if (database === undefined || isAlone) return [];
-  if (primary === undefined || !isReachable(primary)) {
-    return [lost(view, primary, writable ? carriers : [])];
-  }
-  if (primary.facts?.details?.db?.['serves'] === 'outdated') return [outdated(view, primary)];
+  const successors = writable ? carriers : [];
+  if (primary === undefined || !isReachable(primary)) return [lost(view, primary, successors)];
+  if (primary.facts?.details?.db?.['serves'] === 'outdated') return [outdated(view, primary, successors)];
   if (primary.facts?.details?.db?.['fence'] !== undefined) return [fenced(primary)];
   if (isStrict(view) && waitsInVain(view, primary)) return [waiting(view)];
   const trouble = diskTrouble(primary, 'db');
-  if (trouble !== undefined) return [stuck(view, primary, trouble, writable ? carriers : [])];
+  if (trouble !== undefined) return [stuck(view, primary, trouble, successors)];
   const others = carriers.filter(
     (node) => isReachable(node) && hasDiverged(view, node) && node.facts?.details?.db?.['heals'] !== 'yes',
   );
@@ -180,10 +179,11 @@ function waiting(view: View): Risk {
 }
 
 /** The primary has lost writes that a replica still has, for example because its machine was restored from a backup. */
-function outdated(view: View, { record: { name } }: NodeView): Risk {
+function outdated(view: View, { record: { name } }: NodeView, carriers: readonly NodeView[]): Risk {
   const latest = latestReplica(view)?.record.name;
-  const sentence = `Database writes fail: ${name} has older data than ${latest ?? 'its replicas'}, as after a restore from a backup, so it accepts no writes.`;
-  const next = latest === undefined ? 'muster db status' : `muster db promote ${latest} --dry-run`;
+  const byHand = latest === undefined ? 'muster db status' : `muster db promote ${latest} --dry-run`;
+  const { outlook, next } = takeover(view, carriers, byHand);
+  const sentence = `Database writes fail: ${name} has older data than ${latest ?? 'its replicas'}, as after a restore from a backup. ${outlook}`;
   return { code: 'primary-outdated', sentence, next };
 }
 

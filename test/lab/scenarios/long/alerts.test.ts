@@ -141,21 +141,17 @@ describe('three nodes and Prometheus', () => {
     await b2.kill();
   });
 
-  test('the primary has older data than its replicas', async () => {
-    const primary = lab.machine((await primaryOn(b1)) ?? '');
-    const stopped = (script: string): Promise<unknown> =>
-      primary.exec([
-        'sh',
-        '-euc',
-        `systemctl stop muster mariadb; cd /srv; ${script}; systemctl start muster`,
-      ]);
-    await stopped('tar -cf night.tar mysql');
+  test('the primary has older data than its replicas, and one of them is off', async () => {
+    const onB1 = (script: string): Promise<unknown> => b1.exec(['sh', '-euc', `cd /srv; ${script}`]);
+    await onB1('systemctl stop muster mariadb; tar -cf night.tar mysql; systemctl start muster');
     await waitForStatus(nodes, allHealthy(3), settleMs);
-    await makePrimary(primary.name);
-    await queryServer(primary, "INSERT INTO shop.entries (name, text) VALUES ('late', 'late')");
-    await stopped('find mysql -mindepth 1 -delete; tar -xpf night.tar');
-    const { next } = await hook.until(/has older data than/, settleMs);
-    await muster(b1, ...next.split(' ').slice(1, 4), '--yes');
+    await makePrimary('b1');
+    await waitForStatus(nodes, allHealthy(3), settleMs);
+    await queryServer(b1, "INSERT INTO shop.entries (name, text) VALUES ('late', 'late')");
+    // While both ackers answer, one of them takes over before the alert is due.
+    await Promise.all([onB1('systemctl stop muster mariadb'), b3.kill()]);
+    await onB1('find mysql -mindepth 1 -delete; tar -xpf night.tar; systemctl start muster');
+    await expectAlerts(1, /b1 has older data than b2.*No replica takes over/);
   });
 
   test('two nodes lose power, and the web server of the third fails', async () => {

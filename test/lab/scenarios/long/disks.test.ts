@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
 import { eventsOf, statusOf } from '../../harness/cluster.ts';
-import { DbCluster, moveMs, serversSeenBy, settleMs, summaryOf } from '../../harness/db-cluster.ts';
+import { DbCluster, moveMs, settleMs, summaryOf } from '../../harness/db-cluster.ts';
 import { queryServer } from '../../harness/db-servers.ts';
 import { printFigure } from '../../harness/figure.ts';
 import { startWriting } from '../../harness/file-ledger.ts';
@@ -94,7 +94,7 @@ describe('disks and restored machines', () => {
       { deadlineMs: settleMs },
     );
 
-  test('the primary is restored from a backup: it stays closed, and a replica with the latest data is promoted', async () => {
+  test('the primary is restored from a backup: it stays closed, and a replica with the latest data takes over', async () => {
     const primary = await stage.movePrimaryOffB1();
     const folders = ['var/lib/muster', 'etc/muster'];
     const stop = ['systemctl', 'stop', 'muster', 'mariadb', 'muster-etcd'];
@@ -108,12 +108,8 @@ describe('disks and restored machines', () => {
     const restore = `cd / && find srv/mysql -mindepth 1 -delete; rm -rf ${folders.join(' ')}; tar -xpf /srv/night.tar`;
     await primary.exec(['sh', '-c', restore]);
     await primary.exec(['systemctl', 'start', 'muster']);
-    const command = await riskOn(b1, 'primary-outdated');
-    const [, name = ''] = /^muster db promote (\w+)/.exec(command) ?? [];
-    const { servers } = await serversSeenBy(b1);
-    expect(servers.find((one) => one.name === primary.name)?.server.serves).toBe('outdated');
-    await muster(b1, 'db', 'promote', name, '--yes');
-    expect((await stage.waitUntilReady()).name).toBe(name);
+    await untilMoved(primary);
+    await stage.waitUntilReady();
     await stage.expectNothingLost(report);
   });
 });
