@@ -15,12 +15,13 @@ export function numberFrom(least: number, most: number): (text: string) => numbe
 const secondsIn: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3_600, d: 86_400 };
 
 /** Parses a length of time such as 30s, 5m, 1h or 2d. Returns seconds. `most`: seconds. */
-export function secondsFrom(most: number): (text: string) => number {
+export function secondsFrom(most: number, least = 0): (text: string) => number {
   const days = most / 86_400;
   const limit = days < 1 ? `${String(most)} s` : days === 1 ? 'a day' : `${String(days)} days`;
   return (text) => {
     const [, count, unit = 's'] = /^(\d{1,6})([smhd])$|^0$/.exec(text) ?? [];
     const seconds = text === '0' ? 0 : Number(count) * (secondsIn[unit] ?? Number.NaN);
+    if (seconds < least) throw new InvalidArgumentError(`It must be at least ${String(least)} s.`);
     if (seconds <= most) return seconds;
     throw new InvalidArgumentError(
       `It must be a time of at most ${limit}: a number and s, m, h or d, as in 30s.`,

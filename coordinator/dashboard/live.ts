@@ -23,7 +23,7 @@ const shownEvents = 40;
  */
 const sources: { readonly [Name in Exclude<keyof Reports, 'viewer'>]: Source<Reports[Name]> } = {
   now: { everyMs: 1_000, ask: async () => new Date().toISOString() },
-  status: { everyMs: 250, ask: (client) => client.status() },
+  status: { everyMs: 100, ask: (client) => client.status() },
   events: { everyMs: 500, ask: (client) => client.events(shownEvents) },
   requestsPerSecond: { everyMs: 2_000, ask: askTraffic },
   nodes: { everyMs: 5_000, ask: askNodes },

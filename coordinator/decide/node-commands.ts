@@ -3,7 +3,7 @@ import { MusterError } from '../../roles/model/errors.ts';
 import type { FailureDomain } from '../../roles/model/identifiers.ts';
 import { type NodeId, type NodeRecord, roleNames } from '../../roles/model/node.ts';
 import type { Snapshot } from '../../roles/model/ports.ts';
-import type { NodeView, View } from '../../roles/model/view.ts';
+import { hasVisitors, type NodeView, type View } from '../../roles/model/view.ts';
 import { voterRecords } from '../../roles/node/standing.ts';
 import { decode, encode } from '../store/codec.ts';
 import { ifUnchanged } from '../store/compare-and-swap.ts';
@@ -137,11 +137,7 @@ function changeWish(
 }
 
 function refuseLastServer(view: View, node: NodeView): void {
-  const serves = ({ verdict, facts, record }: NodeView): boolean =>
-    (verdict === 'alive' || verdict === 'suspect') &&
-    record.drained !== true &&
-    facts?.health.web?.state === 'ready';
-  const others = present(view).filter((other) => other !== node && serves(other));
+  const others = present(view).filter((other) => other !== node && hasVisitors(other));
   const application = onlyRunsOn(view, node, others);
   if (!node.roles.includes('web') || (others.length > 0 && application === undefined)) return;
   const what = `${node.record.name} was not drained: no other node would serve`;

@@ -3,7 +3,7 @@ import { MusterError } from '../../roles/model/errors.ts';
 import { fingerprint } from '../../roles/model/fingerprint.ts';
 import type { Snapshot } from '../../roles/model/ports.ts';
 import { type SettingsRollout, settingsRolloutOf } from '../../roles/model/settings-rollout.ts';
-import { carriersOf, type NodeView, nameOf, type View } from '../../roles/model/view.ts';
+import { carriersOf, hasVisitors, type NodeView, nameOf, type View } from '../../roles/model/view.ts';
 import { Settings } from '../../roles/registry.ts';
 import { decode, encode } from '../store/codec.ts';
 import { ifUnchanged } from '../store/compare-and-swap.ts';
@@ -47,11 +47,6 @@ export function beginSettingsRollout(view: View, snapshot: Snapshot, wish: Wish,
     transaction: ifUnchanged(snapshot, { put: encode({ settingsRollout }) }),
     sentences: [`${first.record.name} gets these settings first: ${changes.join(', ')}`],
   };
-}
-
-function hasVisitors({ record, verdict, facts }: NodeView): boolean {
-  const isHeard = verdict === 'alive' || verdict === 'suspect';
-  return isHeard && record.drained !== true && facts?.health.web?.state === 'ready';
 }
 
 function refused(why: string): MusterError {

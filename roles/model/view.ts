@@ -15,6 +15,12 @@ export function isReachable({ verdict }: { readonly verdict: Verdict }): boolean
   return verdict === 'alive' || verdict === 'suspect' || verdict === 'unmanaged';
 }
 
+/** Whether the balancers send visitors to the web server of this node, and its agent reports on them. */
+export function hasVisitors({ record, verdict, facts }: NodeView): boolean {
+  const isHeard = verdict === 'alive' || verdict === 'suspect';
+  return isHeard && record.drained !== true && facts?.health.web?.state === 'ready';
+}
+
 /** One node in a view. `facts` is absent until the node has sent them. */
 export interface NodeView {
   readonly record: NodeRecord;

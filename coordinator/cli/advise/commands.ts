@@ -27,7 +27,7 @@ export function adviceVerbs(program: Command, context: Context, exit: (code: num
   })
     .argument('<URL>', 'a page of an application; the requests go to this cluster, whatever DNS says')
     .option('--seconds <count>', 'the length of each step', numberFrom(1, 60), 10)
-    .option('--yes', 'do not ask for confirmation', false)
+    .option('-y, --yes', 'do not ask for confirmation', false)
     .action(async (url: string, options: BenchOptions) => {
       exit(await (await import('./bench.ts')).bench(context, url, options));
     });

@@ -134,7 +134,7 @@ function releaseVerbs(app: Command, context: Context, exit: Exit): void {
     .option(
       '--deadline <time>',
       'how long a node may take to switch; default: 1m',
-      secondsFrom(longestCanarySeconds),
+      secondsFrom(longestCanarySeconds, 1),
     )
     .option('--preview', 'show it only to you, with a copy of the data; the site does not change', false)
     .addOption(

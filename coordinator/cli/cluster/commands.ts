@@ -44,7 +44,7 @@ export function readingVerbs(program: Command, context: Context, exit: (code: nu
   })
     .option('--json', 'print the findings as JSON')
     .option('--fix', 'show the corrections that need no decision of yours, and make them')
-    .option('--yes', 'with --fix: do not ask for confirmation', false)
+    .option('-y, --yes', 'with --fix: do not ask for confirmation', false)
     .action(async (options: DoctorOptions) => {
       exit(await (await import('./verbs.ts')).doctor(context, options));
     });

@@ -24,7 +24,7 @@ export function drillVerb(program: Command, context: Context, exit: (code: numbe
       numberFrom(1, longestSeconds),
       20,
     )
-    .option('--yes', 'do not ask for confirmation', false)
+    .option('-y, --yes', 'do not ask for confirmation', false)
     .action(async (node: string | undefined, options: DrillOptions) => {
       exit(await (await import('./verbs.ts')).drill(context, node, options));
     });

@@ -25,7 +25,7 @@ export function storageVerbs(program: Command, context: Context, exit: (code: nu
     .argument('<SOURCE>', 'the file system, as for mount(8)')
     .option('--type <type>', 'the type of the file system', 'nfs4')
     .option('--options <options>', 'the options of the mount', 'rw')
-    .option('--yes', 'do not ask for confirmation', false)
+    .option('-y, --yes', 'do not ask for confirmation', false)
     .action(async (source: string, options: MoveOptions) => {
       const [{ storageMove }, { fileCopy }] = await Promise.all([
         import('./verbs.ts'),

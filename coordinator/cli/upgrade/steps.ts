@@ -34,8 +34,8 @@ export interface NodePlan extends NodeBuild {
 
 /**
  * The nodes that have something to do, in order. The database primary comes after the other nodes: so it moves once, and
- * never to a server with an older MariaDB. Before it, one failure domain follows the other. The node that runs the command comes last. A node in the middle of an upgrade
- * of Debian is finished alone, because the others were not checked.
+ * never to a server with an older MariaDB. Before it, one failure domain follows the other. The node that runs the command
+ * comes last. A node in the middle of an upgrade of Debian is finished alone, because the others were not checked.
  */
 export function planUpgrade(
   nodes: readonly NodeBuild[],
