@@ -8,7 +8,6 @@ import { startWriting } from '../../harness/file-ledger.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { clusterOf } from '../../harness/join.ts';
 import { waitForCopies } from '../../harness/missing.ts';
-import { muster } from '../../harness/operator.ts';
 import { fillDisk, useOwnDisk } from '../../harness/own-disk.ts';
 import { primaryOn } from '../../harness/primary.ts';
 import { pageArrives } from '../../harness/probe.ts';
