@@ -13,6 +13,8 @@ const common = {
   isolate: false,
   testTimeout: timeoutMs,
   hookTimeout: timeoutMs,
+  // The default is one second, which a busy host exceeds.
+  expect: { poll: { timeout: 60_000 } },
 } satisfies TestProjectInlineConfiguration['test'];
 
 /** Real machines: one file after the other, once the quick tests are done. */

@@ -161,7 +161,9 @@ describe('a role', () => {
 
 describe('files', () => {
   it(`are at most ${mostLines} lines long`, () => {
-    expect(tree.filter((file) => file.lines > mostLines).map((file) => file.path)).toEqual([]);
+    expect(
+      tree.filter((file) => file.lines > mostLines).map(({ path, lines }) => `${path}: ${lines}`),
+    ).toEqual([]);
   });
 
   it('have names of one kind, and named exports', () => {

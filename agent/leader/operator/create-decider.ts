@@ -138,6 +138,7 @@ async function putSettings(
   { canarySeconds, ...change }: SettingsChange,
 ): Promise<SettingsReport> {
   const view = requireView(parts);
+  requireSettingsKnown(view, change.settings);
   if (canarySeconds !== undefined) {
     const wish = { ...change, canarySeconds };
     await commitChange(parts, false, (now, snapshot) =>
@@ -146,7 +147,6 @@ async function putSettings(
     return settingsReport(decode(parts.source.snapshot()));
   }
   const { settings: before, nodes } = view;
-  requireSettingsKnown(view, change.settings);
   // A machine does not answer its own question, so the addresses of the nodes are compared directly.
   const answers = async (address: string): Promise<boolean> =>
     nodes.some(({ record }) => record.address === address) || (await parts.answers(address));

@@ -29,3 +29,16 @@ it('keys that no longer exist do not make the stored settings invalid', () => {
   };
   expect(Settings.parse(joinSettings(decode(seedSnapshot({ ...stored, settings }))))).toEqual(all);
 });
+
+it('no key is added to the stored defaults, because older nodes would ignore all settings (docs/contributing.md)', () => {
+  const sections = Object.entries(splitSettings(Settings.parse({})).settings);
+  expect(sections.map(([name, section]) => `${name}: ${Object.keys(section ?? {}).join(' ')}`)).toEqual([
+    'cluster: name vip',
+    'node: ',
+    'balancer: maxConnections https hstsDays acme',
+    'cache: nodes diskMiB poolMiB sessionCookies staticHost staticSite',
+    'db: nodes lagLimitSeconds connections binlogDays',
+    'web: workers memoryLimitMiB uploadLimitMiB requestTimeoutSeconds',
+    'storage: nodes driver external',
+  ]);
+});

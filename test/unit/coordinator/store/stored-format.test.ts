@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { decode, encode } from '../../../../coordinator/store/codec.ts';
-import { keyOf } from '../../../../coordinator/store/keys.ts';
+import { keyOf, kindOf } from '../../../../coordinator/store/keys.ts';
 import { loadSnapshot } from '../../../../coordinator/store/snapshot-file.ts';
 import { kinds } from '../../../../roles/model/decisions.ts';
 import { FakeFiles } from '../../../support/fake-files.ts';
@@ -15,7 +15,7 @@ const manifest = { public: 'public', health: '/', php, apache: '', cron: [], wor
 
 /**
  * One value of every kind, as version 0.1.0 stored it. Running clusters have such values. If this test fails, an
- * upgraded node cannot read its decisions: change the schema, not these values.
+ * upgraded node cannot read its decisions: change the schema, not these values. A new kind needs a new value.
  */
 const stored = {
   '/muster/acme': { directory: 'https://acme.example/', thumbprint: key, url: 'https://acme.example/1' },
@@ -124,5 +124,9 @@ test('a copy on disk from an earlier version is read, and its values are written
 
   const written = Object.entries(encode({ ...decided, database, storage } as Parameters<typeof encode>[0]));
   expect(Object.fromEntries(written.map(([path, value]) => [path, JSON.parse(value)]))).toEqual(stored);
-  expect(written).toHaveLength(Object.keys(kinds).length);
+});
+
+test('every kind has a sample in this file', () => {
+  const sampled = Object.keys(stored).map((key) => kindOf(key)?.kind);
+  expect(Object.keys(kinds).filter((kind) => !sampled.some((one) => one === kind))).toEqual([]);
 });
