@@ -10,7 +10,7 @@ import { alertsIn } from './choose.ts';
 import type { Delivery } from './deliver.ts';
 import { type Due, dueNow, nothingObserved, type Observed, observe } from './due.ts';
 import type { AlertMessage } from './message.ts';
-import { type AlertRecords, alertDetails, keyOf, newestRecords } from './records.ts';
+import { type AlertRecords, alertDetails, isSeenIn, keyOf, newestRecords, seenDetails } from './records.ts';
 
 export interface AlertsParts {
   readonly clock: Clock;
@@ -52,6 +52,7 @@ const recordsPath = `${paths.state}/alerts.json`;
  * - Every node sees the problems itself, and the first node that is alive sends them.
  * - It publishes in its facts what it has sent. All nodes repeat these records in their own facts, so they outlast it.
  * - If it does not succeed, the next node sends the message later.
+ * - Nodes may disagree. A problem has ended when no node sees it any more.
  *
  * So each problem is sent at least once if any node can send. It is sent twice if the sender dies before its record has
  * left the machine, usually within a second, or if nodes that do not reach each other all see the problem.
@@ -88,11 +89,16 @@ export class Alerts {
     const report = status(view);
     await this.#ping(view, report, place);
     const alerts = alertsIn(report, isUpdating(view));
-    this.#observed = observe(this.#observed, alerts, records, nowMs);
+    const others = view.nodes.filter(({ record, verdict }) => record.id !== view.self && verdict === 'alive');
+    const unseen = Object.entries(records).filter(
+      ([key]) => !others.some(({ facts }) => isSeenIn(facts?.details?.node, key)),
+    );
+    this.#observed = observe(this.#observed, alerts, Object.fromEntries(unseen), nowMs);
     const due = dueNow(this.#observed, alerts, records, { nowMs, lateMs: place.rank * standInMs });
     if (due.begun.length + due.ended.length > 0 && nowMs >= this.#retryAtMs)
       await this.#send(view, due, records);
-    return this.#published();
+    const keys = alerts.map(({ id }) => keyOf(id));
+    return { ...this.#published(), ...seenDetails(keys, records) };
   }
 
   #published(): Details {

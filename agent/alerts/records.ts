@@ -61,3 +61,19 @@ export function newestRecords(all: readonly (Details | undefined)[], now: Date):
   const latest = [...newest].toSorted(([, one], [, other]) => other.at.getTime() - one.at.getTime());
   return Object.fromEntries(latest.slice(0, mostRecords));
 }
+
+const seenName = 'alerts-seen';
+
+/** The end of a key. Four hexadecimal digits tell a few problems apart, and 25 of them fit into one detail. */
+const shortKey = (key: string): string => key.slice(-4);
+
+/** Says which of the reported problems this node still sees, as `facts.details.node`. */
+export function seenDetails(keys: readonly string[], records: AlertRecords): Details {
+  const open = keys.filter((key) => isOpen(records[key])).map(shortKey);
+  return open.length === 0 ? {} : { [seenName]: open.join(' ').slice(0, longestDetail) };
+}
+
+/** Whether the node with these details still sees a problem. */
+export function isSeenIn(details: Details | undefined, key: string): boolean {
+  return details?.[seenName]?.split(' ').includes(shortKey(key)) === true;
+}

@@ -89,7 +89,7 @@ export async function answerDeploy(
 
 /** The client cannot run the commands that help an operator. */
 function forDeveloper({ code, message, why, cause }: MusterError): MusterError {
-  const next = 'correct the cause, or wait for its end; then run the same line again';
+  const next = 'correct the cause (the path /logs shows the logs), then run the same line again';
   return new MusterError(code, { what: message, why, next, cause });
 }
 

@@ -5,6 +5,7 @@ import { isWithin, parentOf } from '../../roles/model/link-targets.ts';
 import { phpExtensions } from '../../roles/model/php-extensions.ts';
 import { HtaccessFiles, htaccessWarnings } from './htaccess-files.ts';
 import { checkLinks } from './links.ts';
+import { privateFileWarnings } from './private-files.ts';
 import { type ComposerPhp, composerName, lockName, readComposer } from './read-composer.ts';
 import { assumedLines, readManifest } from './read-manifest.ts';
 import { recognise } from './recognise.ts';
@@ -152,6 +153,7 @@ function contentsOf({ kinds, links, hardLinks, texts, htaccess }: Entries): Omit
       ...(composer?.warnings ?? []),
       ...recognised.warnings,
       ...(kind === 'php' && writable.length === 0 ? readOnlyWarnings(kinds) : []),
+      ...privateFileWarnings(paths, manifest.public),
       ...htaccessWarnings(rules),
       ...linkWarnings([...links.keys()].filter((path) => isWithin(path, writable))),
     ],

@@ -49,7 +49,7 @@ export async function runCommand(
     const said = `${ended.stdout}${ended.stderr}`;
     await note(parts, application, command, ended.exitCode, said);
     if (ended.exitCode === 0) return undefined;
-    return `${command} ended with exit code ${String(ended.exitCode)}: ${lastLine(said)}`;
+    return `${command} ended with exit code ${String(ended.exitCode)}: ${causeIn(said)}`;
   } catch (error) {
     return `${command}: ${messageOf(error)}`;
   }
@@ -114,6 +114,8 @@ async function note(
   await files.append(siteLog(name, 'command'), `${head}\n${tail}`, { mode: 0o640, owner: 'root:adm' });
 }
 
-function lastLine(text: string): string {
-  return text.trim().split('\n').at(-1)?.trim() ?? '';
+/** The last line, or the one in which PHP names an exception. Its stack trace follows that line. */
+function causeIn(text: string): string {
+  const lines = text.trim().split('\n');
+  return (lines.findLast((line) => line.includes('Fatal error:')) ?? lines.at(-1) ?? '').trim();
 }

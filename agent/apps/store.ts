@@ -109,12 +109,16 @@ export class ReleaseStore {
   }
 
   /** Removes releases and archives that no decision names any more. Returns the removed releases. */
-  async forget(application: Pick<Application, 'name' | 'releases'>): Promise<readonly string[]> {
-    const { name, releases } = application;
+  async forget(
+    application: Pick<Application, 'name' | 'releases' | 'next' | 'failed'>,
+  ): Promise<readonly string[]> {
+    const { name, releases, next, failed } = application;
     const { files, clock } = this.#parts;
     const folders = applicationPaths(name);
     const gone: string[] = [];
     const ids = new Set(releases.map(({ id }) => id));
+    // Apache serves a reverted release until it has switched back.
+    if (next !== undefined && failed !== undefined) ids.add(failed.release);
     for (const id of await files.list(folders.settings)) {
       if (!ids.has(id)) await files.remove(`${folders.settings}/${id}`);
     }

@@ -65,6 +65,10 @@ const taskNames: Readonly<Record<BackupRequest['does'], string>> = {
   credentials: 'the change of the credentials',
 };
 
+/** Whether a restore has ended earlier than the time between two copies of the logs explains. */
+const isShort = (reached: Date, wanted: Date): boolean =>
+  wanted.getTime() - reached.getTime() > 2 * logEveryMs;
+
 /** Makes the backups of the cluster while this node is the one that does it, and restores them. */
 export class Backups {
   /** The replacements of databases in the server of this node, for a node that has restored them. */
@@ -185,7 +189,8 @@ export class Backups {
     if (clock.monotonicMs() < this.#pausedUntilMs) return;
     const repository = await this.#repository(view);
     const isFirst = this.#copies.length === 0;
-    if (isCopyDue(this.#copies, (await oldestLog()) ?? clock.now(), clock.now())) {
+    const now = clock.now();
+    if (isCopyDue(this.#copies, (await oldestLog()) ?? now, now)) {
       await this.#copyAll(repository, view);
       if (!isFirst && (await this.#mayVerify())) await this.#verify(repository);
     } else if (clock.monotonicMs() - this.#hourlyMs > hourMs) {
@@ -247,7 +252,9 @@ export class Backups {
   async #restoreAndCheck(repository: Repository): Promise<string> {
     const { signal, clock } = this.#parts;
     try {
-      const reached = await this.#restoreAll(repository, clock.now());
+      const now = clock.now();
+      const reached = await this.#restoreAll(repository, now);
+      if (isShort(reached, now)) throw new Error(`no backup has the changes since ${reached.toISOString()}`);
       await checkRestored(signal);
       return `the databases of ${reached.toISOString()} were restored and checked`;
     } finally {
@@ -261,14 +268,15 @@ export class Backups {
     await dropRestored(signal);
     const moment = await this.#restoreAll(repository, to);
     const reached = moment.toISOString();
+    const gap = isShort(moment, to) ? `; no backup has the changes from then until ${to.toISOString()}` : '';
     if ((await findRestored(database, signal)) === undefined) {
       await dropRestored(signal);
-      throw notRestored(database, `there was no such database at ${reached}`);
+      throw notRestored(database, `there was no such database at ${reached}${gap}`);
     }
     await markRestored(moment);
     const view = this.#view();
     const look = `mariadb --socket=${restoredSocket} ${database}`;
-    return `${database} as of ${reached} is beside the live database; to look at it, on ${nameOf(view, view.self)}: ${look}`;
+    return `${database} as of ${reached} is beside the live database${gap}; to look at it, on ${nameOf(view, view.self)}: ${look}`;
   }
 
   /** Opens the target if it is a new one. */

@@ -4,9 +4,9 @@ import type { SqlConnection } from './sql-connection.ts';
 
 /**
  * The number of statements that a cycle runs at the same time. Heartbeats and other checks then find a free
- * connection.
+ * connection. With fewer, each cycle would close one, and MariaDB logs a warning for that.
  */
-const mostKept = 3;
+const mostKept = 6;
 
 /**
  * Runs statements on connections that are kept open, so that the server does not have to accept a new

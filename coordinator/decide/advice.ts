@@ -24,7 +24,7 @@ export interface Advice {
 }
 
 /** With less, the load of the idle services is all that the figures show. */
-export const leastRequestsPerSecond = 1;
+const leastRequestsPerSecond = 1;
 
 /** No estimate holds for a hundred times the traffic. */
 const leastUse = 0.01;

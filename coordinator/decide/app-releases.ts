@@ -279,9 +279,16 @@ export function ended(application: Application, next: Next, { why, now, rollout 
       ...(isServed && before !== undefined
         ? { next: { release: before, phase: 'purge', since: at, back: true, attempt } }
         : {}),
-      failed: { release, why, at },
+      failed: { release, why: `${why}${commandNote(application, next)}`, at },
     },
     sentence: `release ${release} of ${name} failed, and ${name} ${outcome}: ${why}`,
     ...(switched && before === undefined ? { purges: true } : {}),
   };
+}
+
+/** A revert does not undo what a release command has done to the database. */
+function commandNote(application: Application, { release, phase, back }: Next): string {
+  const failed = releaseOf(application, release);
+  if (back || phase === 'spread' || failed?.manifest.release === undefined) return '';
+  return `. Its release command may have changed the database; to undo that: muster db restore ${application.name} --to ${failed.at}`;
 }

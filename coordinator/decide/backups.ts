@@ -5,8 +5,6 @@ import type { NodeView, View } from '../../roles/model/view.ts';
 import { votersOf } from '../../roles/node/standing.ts';
 import type { Copy, CopyKind } from '../protocol/backups.ts';
 
-const hourMs = 3_600_000;
-
 /** The hour of the night, in the machine's own time zone, when all data are copied. Updates restart machines later. */
 const nightHour = 1;
 
@@ -44,8 +42,8 @@ export function isCopyDue(copies: readonly Copy[], logsSince: Date, now: Date): 
   const last = newest(copies, 'databases');
   if (last === undefined) return true;
   const at = new Date(last.at);
-  // On a full disk, logs are deleted after an hour.
-  if (logsSince > at) return now.getTime() - at.getTime() > hourMs;
+  // As on a new replica. Until the copy, no later write could be restored. Logs from the future come from a wrong clock.
+  if (logsSince > at && logsSince < now) return true;
   const night = new Date(now);
   night.setHours(nightHour, 0, 0, 0);
   if (night > now) night.setDate(night.getDate() - 1);
@@ -109,14 +107,15 @@ export function logsBetween(first: string, end = first): readonly string[] {
 
 /**
  * Which copies are kept, as arguments of `restic forget`. Each log contains those before it, as long as the server keeps
- * them. So of the logs, the last of each day is enough.
+ * them. So of the logs, the last of each day is enough. Recent copies of the data all stay: one that is made after an
+ * accident must not replace the one from before it.
  */
 export function keptCopies({ days, weeks, months }: BackupSettings): readonly (readonly string[])[] {
   const daily = ['--keep-last', '1', '--keep-daily', String(days)];
   const longer = ['--keep-weekly', String(weeks), '--keep-monthly', String(months)];
   return [
-    ['--tag', 'databases', '--group-by', '', ...daily, ...longer],
-    ['--tag', 'files', '--group-by', '', ...daily, ...longer],
+    ['--tag', 'databases', '--group-by', '', '--keep-within', `${String(days)}d`, ...daily, ...longer],
+    ['--tag', 'files', '--group-by', '', '--keep-within', '1d', ...daily, ...longer],
     ['--tag', 'log', '--group-by', 'host', ...daily],
   ];
 }

@@ -26,7 +26,9 @@ export function whyNoDrill({ verdict, risks, nodes }: StatusReport, id: NodeId):
     new MusterError('not-allowed', { what: `${node?.name ?? id} is not drilled`, why, next });
   if (verdict.level !== 'ok') return refused(verdict.sentence, 'muster status');
   const isBalancer = node?.roles.some(({ role }) => role === 'balancer') === true;
-  const risk = risks.find(({ code }) => blocking.has(code) || (isBalancer && code === 'no-vip'));
+  const found = risks.filter(({ code }) => blocking.has(code) || (isBalancer && code === 'no-vip'));
+  // The advice for the other risks may be a witness, which would not be enough.
+  const risk = found.find(({ code }) => code === 'one-copy') ?? found[0];
   if (risk !== undefined) return refused(risk.sentence, risk.next);
   const others = nodes.filter((one) => one !== node && one.verdict === 'alive');
   const only = node?.roles.find(

@@ -108,7 +108,7 @@ function onlyCopyStays(node: NodeView): MusterError {
     what: `${name} was not removed: it has the only copy of common files`,
     why: `no other node that answers has the files in ${filesPath}`,
     next: !isReachable(node)
-      ? `switch ${name} on, or start another machine from its disk: that machine is then ${name}`
+      ? `switch ${name} on, or start another machine from its disk: that machine is then ${name}; if the disk is lost: muster docs operations, section "Replace a dead machine"`
       : `join machines until three nodes have storage, and wait until muster has copied the files; then muster node rm ${name}`,
   });
 }

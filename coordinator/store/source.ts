@@ -229,7 +229,7 @@ export async function openDecisions(parts: DecisionParts): Promise<DecisionSourc
     members: () => (keeps() ? own.members : undefined),
     known: () => mirror.known(),
     snapshot: () => mirror.snapshot() ?? nothing,
-    reach: () => reachOf(mirror, own.writeTrouble()),
+    reach: () => reachOf(mirror, keeps() ? own.writeTrouble() : ''),
     answers: () => mirror.reach().answered && !laterStores.areReported(),
     refresh: () => mirror.refresh(),
     heardOf: (node, at) => {

@@ -98,6 +98,8 @@ function defaults(timeoutSeconds: number): string[] {
     '  log global',
     '  option httplog',
     '  option dontlog-normal',
+    // Other nodes test the ports with connections that send nothing.
+    '  option dontlognull',
     // Otherwise failed requests have the level of all others, which `log` leaves out.
     '  option log-separate-errors',
     '  timeout http-request 10s',

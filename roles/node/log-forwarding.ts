@@ -144,6 +144,8 @@ function forwardingText(view: View, { files, answers }: Observed): string {
     'else if $!_SYSTEMD_UNIT != "" then set $.source = replace($!_SYSTEMD_UNIT, ".service", "");',
     'else if $!_TRANSPORT == "kernel" then set $.source = "kernel";',
     'else set $.source = "other";',
+    '# The other nodes test the port of the database in this way, every few seconds.',
+    'if $.source == "mariadb" and $msg contains "(This connection closed normally without authentication)" then stop',
     'set $.line = exec_template("made");',
     'unset $!;',
     keeps && 'call keep',

@@ -91,14 +91,8 @@ function oneVoter(view: View, voter: NodeView): Risk[] {
     const sentence = `${effect} If ${namesOf(others, 'or')} fails, changes are still possible. With a third machine, any one may fail: a witness with 256 MiB of memory is enough.`;
     return [{ code: 'one-voter', sentence, next: witnessLine }];
   }
-  const [missing, next] =
-    view.voters?.joining === undefined
-      ? [
-          `Two more nodes with systemd and the Debian release of ${name} or a later one are needed.`,
-          'muster node ls',
-        ]
-      : ['muster is adding two more nodes.', 'muster events'];
-  return [{ code: 'one-voter', sentence: `${effect} ${missing}`, next }];
+  const rule = `muster adds two more nodes by itself, as soon as two are ready that have systemd and the Debian release of ${name} or a later one.`;
+  return [{ code: 'one-voter', sentence: `${effect} ${rule}`, next: 'muster events' }];
 }
 
 function namesOf(nodes: readonly NodeView[], word: string): string {

@@ -1,4 +1,4 @@
-import { type Advice, advise, leastRequestsPerSecond, type Measured } from '../../decide/advice.ts';
+import { type Advice, advise, type Measured } from '../../decide/advice.ts';
 import type { HistoryRange } from '../../protocol/history.ts';
 import type { Client } from '../client.ts';
 import type { Context } from '../context.ts';
@@ -37,7 +37,7 @@ export function rounded(value: number): string {
 function renderAdvice({ peak, limits }: Advice): string {
   const [first] = limits;
   if (first === undefined)
-    return `There were fewer than ${String(leastRequestsPerSecond)} requests a second in the last day, too few for an estimate.\nnext: muster bench URL\n`;
+    return `The last day had too few requests for an estimate.\nnext: muster bench URL\n`;
   const visitors = (requestsPerSecond: number): string => rounded(requestsPerSecond * secondsPerRequest);
   const columns = [
     { title: 'LIMIT' },

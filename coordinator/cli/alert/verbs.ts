@@ -20,7 +20,7 @@ export async function alertCredentials(
   throw new MusterError('request-invalid', {
     what: `${Object.keys(values).join(', ')} cannot be stored`,
     why: 'alerts use only WEBHOOK_URL and MAIL_PASSWORD, each in one line; nothing was changed',
-    next: 'muster alert credentials WEBHOOK_URL',
+    next: 'muster alert credentials WEBHOOK_URL=https://…',
   });
 }
 

@@ -91,7 +91,7 @@ function notServed({ name, current, failed }: ApplicationRow, release: string): 
 /** What the operator has to do before the next attempt. */
 function correction(name: string, why: string): string {
   // Apache answers like this if the public folder has no start page.
-  if (/ answers 40[34]$/.test(why))
+  if (/ answers 40[34](?:\.|$)/.test(why))
     return 'set public or health in muster.app.yml (muster docs applications)';
   return `correct the error (all lines: muster app logs ${name})`;
 }

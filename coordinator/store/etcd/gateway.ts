@@ -87,7 +87,8 @@ export class Gateway {
   ): Error {
     const refusal = refusalOf(jsonOf(text));
     if (refusal === undefined) return storeUnreachable(`it answers with status ${status}`);
-    const passes = refusal.code === grpcCodes.unavailable;
+    // A member that is being removed answers "raft: stopped", with the code `unknown`.
+    const passes = refusal.code === grpcCodes.unavailable || refusal.code === grpcCodes.unknown;
     return explain?.(refusal) ?? storeUnreachable(refusal.message, passes ? refusal : undefined);
   }
 }

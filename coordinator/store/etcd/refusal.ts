@@ -11,7 +11,7 @@ export interface GatewayRefusal {
  * The gRPC codes that need their own errors. All other codes mean that the store cannot answer now. `unavailable`: etcd has
  * no leader at the moment, or its members did not answer in time.
  */
-export const grpcCodes = { invalidArgument: 3, notFound: 5, unavailable: 14 } as const;
+export const grpcCodes = { unknown: 2, invalidArgument: 3, notFound: 5, unavailable: 14 } as const;
 
 /** Undefined if the body is not an error answer of the gateway. */
 export function refusalOf(body: unknown): GatewayRefusal | undefined {

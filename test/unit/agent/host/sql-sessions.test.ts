@@ -45,11 +45,11 @@ describe('SQL statements', () => {
   it('that run at the same time have separate connections, and only a few are kept', async () => {
     const server = new Server();
     const sql = new SqlSessions(server.connect);
-    await Promise.all(['a', 'b', 'c', 'd', 'e'].map((statement) => sql.run([statement], 100)));
-    expect(server.came).toBe(5);
-    expect(server.open.size).toBe(3);
+    await Promise.all(['a', 'b', 'c', 'd', 'e', 'x', 'y', 'z'].map((statement) => sql.run([statement], 100)));
+    expect(server.came).toBe(8);
+    expect(server.open.size).toBe(6);
     await Promise.all(['f', 'g', 'h'].map((statement) => sql.run([statement], 100)));
-    expect(server.came).toBe(5);
+    expect(server.came).toBe(8);
   });
 
   it('do not wait for a statement that hangs', async () => {

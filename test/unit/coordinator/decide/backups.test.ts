@@ -74,9 +74,16 @@ describe('a copy of all data is due', () => {
     { when: 'not twice in a night', last: local(5, 2), logsSince: long, now: local(5, 23), due: false },
     { when: 'the logs begin later', last: local(5, 3), logsSince: local(5, 4), now: local(5, 5), due: true },
     {
-      when: 'not again within an hour',
+      when: 'at once on a new replica',
+      last: new Date(2026, 0, 5, 4, 50),
+      logsSince: new Date(2026, 0, 5, 4, 59),
+      now: local(5, 5),
+      due: true,
+    },
+    {
+      when: 'not for logs of the future',
       last: local(5, 4),
-      logsSince: local(5, 5),
+      logsSince: local(5, 9),
       now: local(5, 5),
       due: false,
     },
@@ -151,8 +158,8 @@ it('the settings say how long copies are kept', () => {
   );
   const daily = '--keep-last 1 --keep-daily 3';
   expect(kept).toEqual([
-    `--tag databases --group-by  ${daily} --keep-weekly 0 --keep-monthly 2`,
-    `--tag files --group-by  ${daily} --keep-weekly 0 --keep-monthly 2`,
+    `--tag databases --group-by  --keep-within 3d ${daily} --keep-weekly 0 --keep-monthly 2`,
+    `--tag files --group-by  --keep-within 1d ${daily} --keep-weekly 0 --keep-monthly 2`,
     `--tag log --group-by host ${daily}`,
   ]);
 });

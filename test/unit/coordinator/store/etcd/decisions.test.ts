@@ -85,6 +85,11 @@ describe('the store is unreachable', () => {
       why: 'etcdserver: no leader',
     },
     {
+      what: 'if it is ending',
+      reply: replyOf(500, '{"message":"raft: stopped","code":2}'),
+      why: 'raft: stopped',
+    },
+    {
       what: 'if it is full',
       reply: replyOf(429, '{"message":"etcdserver: mvcc: database space exceeded","code":8}'),
       why: 'etcdserver: mvcc: database space exceeded',
