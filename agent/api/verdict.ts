@@ -91,10 +91,14 @@ export function problemsOf(node: NodeStatus): string[] {
 /** If the sentence cannot name each lost node by itself, it begins with their number. */
 function nodeProblems(members: readonly NodeStatus[]): string[] {
   const lost = members.filter((node) => !isReachable(node));
-  if (lost.length <= namedProblems) return members.flatMap(problemsOf);
+  // A role that is starting often only waits for one that has failed elsewhere.
+  const isWorse = ({ verdict, roles }: NodeStatus): boolean =>
+    verdict !== 'alive' || roles.some(({ state }) => state === 'failing');
+  const sorted = members.toSorted((one, other) => Number(isWorse(other)) - Number(isWorse(one)));
+  if (lost.length <= namedProblems) return sorted.flatMap(problemsOf);
   const names = lost.map(({ name }) => name).join(', ');
   const together = `${String(lost.length)} of ${String(members.length)} nodes do not answer (${names})`;
-  return [together, ...members.filter(isReachable).flatMap(problemsOf)];
+  return [together, ...sorted.filter(isReachable).flatMap(problemsOf)];
 }
 
 function closedPorts({ node, ports }: BlockedNode): string {

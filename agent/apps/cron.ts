@@ -49,7 +49,7 @@ export async function runCron(parts: CronParts): Promise<void> {
               kind: 'error',
               role: 'web',
               id: 'app.cron-command-failed',
-              sentence: `a cron job of ${due.name} failed: ${why}`,
+              sentence: `a cron job of ${due.name} failed: ${JSON.stringify(why)}`,
             });
           })
           .finally(() => running.delete(due.key));

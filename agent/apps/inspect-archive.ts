@@ -3,6 +3,7 @@ import { type ApplicationManifest, manifestName } from '../../roles/model/applic
 import { MusterError, messageOf } from '../../roles/model/errors.ts';
 import { isWithin, parentOf } from '../../roles/model/link-targets.ts';
 import { phpExtensions } from '../../roles/model/php-extensions.ts';
+import { writablePaths } from '../../roles/web/writable-paths.ts';
 import { HtaccessFiles, htaccessWarnings } from './htaccess-files.ts';
 import { checkLinks } from './links.ts';
 import { privateFileWarnings } from './private-files.ts';
@@ -131,6 +132,10 @@ function contentsOf({ kinds, links, hardLinks, texts, htaccess }: Entries): Omit
   const { writable } = used;
   const released = new Map([...links].filter(([path]) => !isWithin(path, writable)));
   checkLinks(released, writable);
+  if (writablePaths({ root: used.public, writable, links: released }) === undefined)
+    throw refusedArchive(
+      'its links make too many or too long paths to the writable folders; remove some links',
+    );
   for (const [path, target] of hardLinks) {
     if (isWithin(path, writable) || !isWithin(target, writable)) continue;
     throw refusedArchive(

@@ -17,6 +17,11 @@ const drainMs = 100;
 /** How many of the newest events the page shows. */
 const shownEvents = 40;
 
+/** Most events are steps that follow from others. They would hide what has happened; `muster events` has them. */
+const routine =
+  /\.(?:file-(?:written|updated)|service-(?:enabled|reloaded)|certificate-copied|.*(?:endpoints|roster)-updated)$/;
+const askedEvents = 5 * shownEvents;
+
 /**
  * The agent answers the questions about the state of the cluster from memory. For the others it asks other nodes, and
  * for the backups it starts a program.
@@ -24,7 +29,7 @@ const shownEvents = 40;
 const sources: { readonly [Name in Exclude<keyof Reports, 'viewer'>]: Source<Reports[Name]> } = {
   now: { everyMs: 1_000, ask: async () => new Date().toISOString() },
   status: { everyMs: 100, ask: (client) => client.status() },
-  events: { everyMs: 500, ask: (client) => client.events(shownEvents) },
+  events: { everyMs: 1_000, ask: askEvents },
   requestsPerSecond: { everyMs: 2_000, ask: askTraffic },
   nodes: { everyMs: 5_000, ask: askNodes },
   applications: { everyMs: 1_000, ask: (client) => client.applications.list() },
@@ -36,6 +41,12 @@ const sources: { readonly [Name in Exclude<keyof Reports, 'viewer'>]: Source<Rep
   day: { everyMs: 300_000, ask: (client) => askHistories(client, 'day') },
   month: { everyMs: 300_000, ask: (client) => askHistories(client, 'month') },
 };
+
+async function askEvents(client: Client): Promise<Reports['events']> {
+  const report = await client.events(askedEvents);
+  const events = report.events.filter(({ kind, id }) => kind !== 'info' || !routine.test(id ?? ''));
+  return { ...report, events: events.slice(-shownEvents) };
+}
 
 async function askNodes(client: Client): Promise<Reports['nodes']> {
   const { nodes } = await client.status();

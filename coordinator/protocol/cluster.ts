@@ -118,6 +118,8 @@ export const NodeReport = z.strictObject({
   /** Absent until the node has sent its first facts. */
   hardware: Hardware.optional(),
   ...Devices.shape,
+  /** The fullest of the disks on which the roles keep their data. */
+  dataDisk: z.strictObject({ freeMiB: z.int(), sizeMiB: z.int() }).optional(),
   /** How many PHP pages a web node handles at a time. */
   phpWorkers: z.int().optional(),
   /** Package name to version. */

@@ -59,10 +59,16 @@ const unmark = [
   "SUBSTRING_INDEX(e.DEFINER, '@', -1) AS host,",
   "LEFT(e.DEFINER, CHAR_LENGTH(e.DEFINER) - CHAR_LENGTH(SUBSTRING_INDEX(e.DEFINER, '@', -1)) - 1) AS user",
   `FROM ${events} WHERE e.STATUS = 'SLAVESIDE_DISABLED') DO`,
-  'SET character_set_client = one.charset, collation_connection = one.collation;',
-  "EXECUTE IMMEDIATE CONCAT('ALTER DEFINER = ', QUOTE(one.user), '@', QUOTE(one.host),",
+  'BEGIN',
+  "DECLARE change_it TEXT CHARACTER SET utf8mb4 DEFAULT CONCAT('ALTER DEFINER = ', QUOTE(one.user), '@', QUOTE(one.host),",
   "' EVENT `', REPLACE(one.db, '`', '``'), '`.`', REPLACE(one.name, '`', '``'), '` ',",
   "IF(one.runs, 'ENABLE', 'DISABLE'));",
+  // Some character sets lack a letter of the statement. One such event must not stop those of all applications.
+  'DECLARE EXIT HANDLER FOR SQLEXCEPTION BEGIN',
+  "SET character_set_client = 'utf8mb4', collation_connection = 'utf8mb4_general_ci'; EXECUTE IMMEDIATE change_it; END;",
+  'SET character_set_client = one.charset, collation_connection = one.collation;',
+  'EXECUTE IMMEDIATE change_it;',
+  'END;',
   'END FOR; END',
 ].join(' ');
 

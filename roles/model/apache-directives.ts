@@ -41,7 +41,7 @@ const mediaType =
  * hyphen control Apache (`proxy-…`, `no-…`, `force-…`). Apache ignores the case of letters.
  */
 const reserved =
-  'PHP_(?:ADMIN_)?VALUE|\\w*PROXY\\w*|LD_\\w*|FCGI_\\w*|SCRIPT_\\w*|PATH\\w*|DOCUMENT_ROOT|HOME|USER|SHELL|NOKEEPALIVE|MUSTER\\w*';
+  'PHP_(?:ADMIN_)?VALUE|\\w*PROXY\\w*|LD_\\w*|FCGI_\\w*|SCRIPT_\\w*|PATH\\w*|DOCUMENT_ROOT|HOME|USER|SHELL|NOKEEPALIVE|AP_\\w*|MUSTER\\w*';
 /** `no-gzip` and `no-brotli` are usual in rules for files that are already compressed. */
 const variable = `(?:no-gzip|no-brotli|(?!(?:${reserved})(?!\\w))[a-z_]\\w*)`;
 const variables = many(`(?:!?${variable}|${variable}=.*)`);
@@ -66,13 +66,16 @@ const notStatus = '(?!\\d|(?:permanent|temp|seeother|gone)\\n).+';
 const period =
   '(?:[AM]\\d+|(?:access|now|modification)(?: plus)?(?: \\d+ (?:year|month|week|day|hour|minute|second)s?)+)';
 
-const headerName = '(?!content-type:?(?:\\n|$))[\\w-]+:?';
+/**
+ * All applications share the connections from the balancer. With a wrong length, the rest of an answer would count as the
+ * answer to the next request, which may be for another application. `Header echo` could copy a length too.
+ */
+const headerName = '(?!(?:content-type|content-length|transfer-encoding):?(?:\\n|$))[\\w-]+:?';
 const headerValue = `(?:(?!expr=)(?:[^%\\\\\\n]|%%|%[tDlib]|%\\{[\\w-]+\\}[es])*|expr=${valueText})`;
 const when = `(?:\\n(?:env=!?[\\w-]+|expr=${condition}))?`;
 const headers = [
   `(?:set|setifempty|add|append|merge)\\n${headerName}\\n${headerValue}`,
   `unset\\n${headerName}`,
-  `echo\\n${any}`,
   `edit\\*?\\n${headerName}\\n${any}\\n${headerValue}`,
 ];
 

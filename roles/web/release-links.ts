@@ -30,7 +30,10 @@ export function writableSeen(
     const answer = observed.answers[nameOf(application, id)];
     if (answer?.ok !== true) return undefined;
     const links = linksIn(answer.text);
-    seen[id] = writablePaths({ root: manifest.public, writable: manifest.writable, links });
+    // A deploy refuses a release with too many paths. If there is one anyway, no PHP runs in it.
+    seen[id] = writablePaths({ root: manifest.public, writable: manifest.writable, links }) ?? [
+      manifest.public,
+    ];
   }
   return seen;
 }

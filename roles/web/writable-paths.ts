@@ -1,10 +1,13 @@
-import { linkFollower, parentOf } from '../model/link-targets.ts';
+import { linkFollower, longestPathBytes, parentOf } from '../model/link-targets.ts';
 
 /**
  * The highest number of paths that are followed. Beyond it, every path through a link counts as a path to a writable
  * folder.
  */
 const mostPaths = 500;
+
+/** Each path takes about 2 KB in the configuration that all applications share, and in the memory of each agent. */
+const mostFound = 1_000;
 
 /** The folders and links of a release. All paths are relative to the release's folder. */
 export interface LinkedRelease {
@@ -19,9 +22,10 @@ export interface LinkedRelease {
 /**
  * Every path from the public folder to a writable folder, directly or through links. Apache compares a `<Directory>`
  * with the requested path and not with the folder that a link leads to, so each path needs its own section. A path
- * that passes the same link twice would never end. It stops there and is added to the list.
+ * that passes the same link twice would never end. It stops there and is added to the list. Undefined if there
+ * are too many paths, or if one is too long for a line of Apache's configuration.
  */
-export function writablePaths({ root, writable, links }: LinkedRelease): readonly string[] {
+export function writablePaths({ root, writable, links }: LinkedRelease): readonly string[] | undefined {
   const leading = leadingLinks(writable, links);
   const found = new Set<string>();
   const start = root === '.' ? '' : root;
@@ -29,6 +33,7 @@ export function writablePaths({ root, writable, links }: LinkedRelease): readonl
     { path: start, folder: start, passed: [] },
   ];
   for (const { path, folder, passed } of open) {
+    if (found.size > mostFound || path.length > longestPathBytes) return undefined;
     if (open.length > mostPaths) {
       found.add(path);
       continue;
@@ -41,7 +46,8 @@ export function writablePaths({ root, writable, links }: LinkedRelease): readonl
       else open.push({ path: next, folder: target, passed: [...passed, link] });
     }
   }
-  return [...found].sort();
+  const paths = [...found].sort();
+  return paths.length > mostFound || paths.some((path) => path.length > longestPathBytes) ? undefined : paths;
 }
 
 /**

@@ -14,6 +14,7 @@ import {
 } from '../../../coordinator/protocol/cluster.ts';
 import { DomainChange } from '../../../coordinator/protocol/placement.ts';
 import { devicesIn } from '../../../roles/model/devices.ts';
+import { diskOf } from '../../../roles/model/disk-report.ts';
 import type { NodeView } from '../../../roles/model/view.ts';
 import { bodyOf, isDryRun, jsonBody } from '../body.ts';
 import { parse } from '../parse.ts';
@@ -86,6 +87,11 @@ function nodeReport({ view, assignments, domains }: PlaceInput, node: NodeView):
   const domain = domains[record.id];
   const admittedAt = record.admission?.record.issuedAt;
   const phpWorkers = Number(facts?.details?.web?.['workers']);
+  const [dataDisk] = node.roles
+    .flatMap((role) => diskOf(node, role) ?? [])
+    .filter(({ sizeMiB }) => sizeMiB > 0)
+    .map(({ freeMiB, sizeMiB }) => ({ freeMiB, sizeMiB }))
+    .toSorted((a, b) => a.freeMiB / a.sizeMiB - b.freeMiB / b.sizeMiB);
   return {
     schemaVersion,
     node: nodeStatus(node, record.id === view.self),
@@ -95,6 +101,7 @@ function nodeReport({ view, assignments, domains }: PlaceInput, node: NodeView):
     why: { ...assignments[record.id]?.why },
     ...(facts === undefined ? {} : { hardware: facts.hardware }),
     ...devicesIn(facts?.details?.node),
+    ...(dataDisk === undefined ? {} : { dataDisk }),
     ...(Number.isInteger(phpWorkers) ? { phpWorkers } : {}),
     versions: { ...facts?.versions },
   };

@@ -21,11 +21,11 @@ export function width(text: string): number {
 /** Converts text from outside (a name, the output of a program) to one line without control characters. */
 export function oneLine(text: string): string {
   return stripVTControlCharacters(text)
-    .replaceAll(/[\s\p{Cc}]+/gu, ' ')
+    .replaceAll(/[\s\p{Cc}\p{Bidi_Control}]+/gu, ' ')
     .trim();
 }
 
 /** Removes control characters from a line of a file, because they could change the terminal. Keeps the indentation. */
 export function harmless(line: string): string {
-  return stripVTControlCharacters(line).replaceAll(/[^\t\P{Cc}]/gu, '');
+  return stripVTControlCharacters(line).replaceAll(/[^\t\P{Cc}]|\p{Bidi_Control}/gu, '');
 }

@@ -87,17 +87,21 @@ export function diagramOf(known: Known): Diagram | undefined {
 /** From this share on, little is left. */
 export const highShare = 0.85;
 
-/** The share of a node's disk that is in use. Undefined if the node has not reported it. */
-export function diskShare({ nodes }: Known, id: string): number | undefined {
-  const disk = nodes?.find(({ node }) => node.id === id)?.hardware?.disk;
-  return disk === undefined ? undefined : 1 - disk.freeMiB / disk.sizeMiB;
+/** The fullest disk that muster uses on a node. Undefined if the node has not reported any. */
+export function fullestDisk({ nodes }: Known, id: string): { share: number; freeMiB: number } | undefined {
+  const report = nodes?.find(({ node }) => node.id === id);
+  return [report?.hardware?.disk, report?.dataDisk]
+    .flatMap((disk) =>
+      disk === undefined ? [] : [{ share: 1 - disk.freeMiB / disk.sizeMiB, freeMiB: disk.freeMiB }],
+    )
+    .toSorted((a, b) => b.share - a.share)[0];
 }
 
 function columnOf(node: NodeStatus, known: Known): Column {
   const { name, verdict, drained, witness, load } = node;
   if (!isReachable(node)) return { name, state: 'gone', note: verdict };
   if (verdict === 'unmanaged') return { name, state: 'strained', note: verdict };
-  const disk = diskShare(known, node.id) ?? 0;
+  const disk = fullestDisk(known, node.id)?.share ?? 0;
   if (disk >= highShare) return { name, state: 'strained', note: `disk ${percent(disk)}` };
   const used = load === undefined ? '' : `load ${load.toFixed(2)}`;
   const note = drained ? 'drained' : witness === true ? 'witness' : used;

@@ -23,7 +23,7 @@ const measures: readonly Measure[] = [
   { title: 'Response time', series: 'responseSeconds', least: 0.1, text: duration },
   { title: 'Load per core', series: 'loadPerCore', least: 1, text: (load) => load.toFixed(2) },
   { title: 'Memory in use', series: 'memoryShare', least: 1, text: percent },
-  { title: 'Disk in use', series: 'diskShare', least: 1, text: percent },
+  { title: 'Disk in use, at /var/lib/muster', series: 'diskShare', least: 1, text: percent },
   { title: 'Database writes per second', series: 'writesPerSecond', least: 1, text: rounded },
   { title: 'Delay of replicas', series: 'lagSeconds', least: 1, text: duration },
 ];

@@ -2,7 +2,7 @@ import type { VNode } from 'preact';
 import { isReachable } from '../../../roles/model/view.ts';
 import { gib } from '../../cli/node/render.ts';
 import type { NodeStatus } from '../../protocol/cluster.ts';
-import { diskShare, highShare, type Known } from './diagram.ts';
+import { fullestDisk, highShare, type Known } from './diagram.ts';
 import { type Act, ActionButton } from './dialog.tsx';
 import { percent } from './numbers.ts';
 
@@ -18,7 +18,7 @@ export function Nodes({ known, act }: { known: Known; act: Act | undefined }): V
           <tr>
             <th>Node</th>
             <th>Load</th>
-            <th>Disk</th>
+            <th>Fullest disk</th>
             <td />
           </tr>
         </thead>
@@ -36,8 +36,7 @@ function Row({ node, known, act }: { node: NodeStatus; known: Known; act: Act | 
   const { id, name, address, verdict, load, drained, cores, memoryMiB } = node;
   // The figures of a node that does not answer are old.
   const isGone = !isReachable(node);
-  const disk = isGone ? undefined : diskShare(known, id);
-  const free = known.nodes?.find((report) => report.node.id === id)?.hardware?.disk.freeMiB ?? 0;
+  const disk = isGone ? undefined : fullestDisk(known, id);
   return (
     <tr>
       <th scope="row">
@@ -62,8 +61,8 @@ function Row({ node, known, act }: { node: NodeStatus; known: Known; act: Act | 
       </th>
       <td>{load === undefined || isGone ? null : <Meter share={load} text={load.toFixed(2)} />}</td>
       <td>
-        {disk === undefined ? null : <Meter share={disk} text={percent(disk)} />}
-        {disk === undefined ? null : <small>{gib(free)} free</small>}
+        {disk === undefined ? null : <Meter share={disk.share} text={percent(disk.share)} />}
+        {disk === undefined ? null : <small>{gib(disk.freeMiB)} free</small>}
       </td>
       <td>
         <ActionButton act={act} action={{ does: drained ? 'undrain' : 'drain', node: name }}>

@@ -9,6 +9,7 @@ import { type Change, Events } from './events.tsx';
 import { Graphs } from './graph-section.tsx';
 import { Nodes } from './nodes.tsx';
 import { Backups, Databases } from './services.tsx';
+import { summaryOf } from './summary.ts';
 
 /** Everything that the page shows. */
 export interface State {
@@ -31,14 +32,15 @@ export function Page({ known, troubles, isLive, changes, action, act }: State & 
       <Head known={known} isLive={isLive} />
       <main>
         <Verdict known={known} />
+        <Summary known={known} />
         <Troubles troubles={Object.entries(troubles)} />
         <Risks known={known} />
         {diagram === undefined ? null : <DiagramFigure diagram={diagram} />}
         <Nodes known={known} act={allowed} />
-        <Graphs known={known} />
         <Applications known={known} act={allowed} />
         <Databases known={known} act={allowed} />
         <Backups known={known} act={allowed} />
+        <Graphs known={known} />
       </main>
       <Events known={known} changes={changes} />
       {action === undefined ? null : (
@@ -69,6 +71,19 @@ function Verdict({ known: { status } }: { known: Known }): VNode {
   if (status === undefined) return <h1>Waiting for the node …</h1>;
   const { level, sentence } = status.verdict;
   return <h1 class={sentence.length > longSentence ? `${level} long` : level}>{sentence}</h1>;
+}
+
+function Summary({ known }: { known: Known }): VNode {
+  return (
+    <dl class="summary">
+      {summaryOf(known).map(({ subject, text, isProblem }) => (
+        <div key={subject}>
+          <dt>{subject}</dt>
+          <dd class={isProblem ? 'problem' : undefined}>{text}</dd>
+        </div>
+      ))}
+    </dl>
+  );
 }
 
 function Troubles({ troubles }: { troubles: readonly [string, Trouble][] }): VNode | null {

@@ -130,6 +130,29 @@ describe('backups', () => {
     const { stdout } = await muster(b1, 'backup', 'verify');
     expect(stdout).toContain('restored and checked');
   });
+
+  test('continue on a new replica, whose logs do not reach back to the last backup', async () => {
+    const b3 = lab.machine('b3');
+    await join(b3, await tokenOn(b1));
+    const hasBegun = async (): Promise<boolean> => {
+      const { node, copies } = await backupsOn(b1);
+      const id = (await statusOf(b1)).nodes.find(({ name }) => name === 'b3')?.id;
+      return node === 'b3' && copies.some((copy) => copy.kind === 'files' && copy.node === id);
+    };
+    await eventually('b3 has made a backup', hasBegun, { deadlineMs: restoreMs, everyMs: 2_000 });
+    await queryServer(b2, 'CREATE TABLE shop.late (id INT PRIMARY KEY)');
+    await eventually('b3 has the table', () => queryServer(b3, 'SELECT * FROM shop.late'), {
+      deadlineMs: settleMs,
+    });
+
+    await muster(b1, 'db', 'restore', 'shop', '--to', new Date().toISOString());
+    const beside = await b3.exec(['mariadb', `--socket=${socket}`, '-N', '-e', 'SHOW TABLES FROM shop']);
+    expect(beside.stdout).toContain('late');
+    const makers = (await backupsOn(b1)).copies
+      .filter(({ kind }) => kind === 'databases')
+      .map(({ node }) => node);
+    expect(new Set(makers).size).toBeGreaterThan(1);
+  });
 });
 
 /** The data disk of the machine stands for another file system. */

@@ -94,6 +94,7 @@ test('the link opens a small page with every view', async () => {
   await section('Applications').getByText(sampleHost).first().waitFor();
   await section('Databases').getByText('Sizes: shop').waitFor();
   await section('Backups').waitFor();
+  await page.getByRole('definition').getByText('Replicas: 2 of 2').waitFor();
   await page.getByRole('complementary', { name: 'Events' }).getByRole('listitem').first().waitFor();
   for (const range of ['Day', '30 days', 'Hour']) {
     await page.getByRole('radio', { name: range, exact: true }).check();

@@ -61,7 +61,9 @@ describe('databases of applications from other servers', () => {
       deadlineMs: settleMs,
     });
     // As on a replica.
-    await sql('ALTER EVENT tidy DISABLE ON SLAVE; ALTER EVENT `it``s "off"` DISABLE ON SLAVE', 'crm');
+    await sql('ALTER EVENT `it``s "off"` DISABLE ON SLAVE', 'crm');
+    // This character set has no backtick and no @.
+    await sql('SET character_set_client = swe7; ALTER EVENT tidy DISABLE ON SLAVE', 'crm');
     const before = ['it`s "off" crm@% DISABLED', 'tidy crm@% ENABLED', ''].join('\n');
     await eventually('the events have their state again', async () => (await states()) === before, {
       deadlineMs: settleMs,

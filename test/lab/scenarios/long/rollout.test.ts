@@ -131,7 +131,6 @@ describe('a new release', () => {
     // The revert comes as soon as there is evidence. In the default time, a slow host may have too few requests for it.
     const { exitCode, stderr } = await deploy('--canary', '1m');
     const lastedMs = await seen();
-    await load.stop();
     const { current, nodes: after, failed } = await shop();
     printFigure(`a release that is ${page.word}: visitors got it for`, lastedMs);
     process.stderr.write(`      ${failed?.why ?? ''}\n`);
@@ -145,6 +144,8 @@ describe('a new release', () => {
       { deadlineMs: settleMs },
     );
     expect(after).toHaveLength(4);
+    const { kinds } = await load.stop();
+    expect(Object.keys(kinds).filter((kind) => !kind.includes('500'))).toEqual([]);
   });
 
   test('that is good and has 50 MB reaches all nodes without a failed request', async () => {

@@ -96,9 +96,20 @@ describe('the paths to writable folders', () => {
   it('has a limit if hundreds of links lead to each other', () => {
     const names = Array.from({ length: 300 }, (_, index) => `public/l${String(index)}`);
     const links = new Map(names.map((name) => [name, '..']));
-    const paths = writablePaths({ root: 'public', writable: ['up'], links });
+    const paths = writablePaths({ root: 'public', writable: ['up'], links }) ?? [];
 
     expect(paths.length).toBeLessThan(1_000);
     expect(names.every((name) => paths.some((path) => `${name}/up`.startsWith(path)))).toBe(true);
+  });
+
+  it('are not listed if links multiply them, or make them too long', () => {
+    const writable = Array.from({ length: 50 }, (_, index) => `d/w${String(index)}`);
+    const many = new Map(Array.from({ length: 490 }, (_, index) => [`public/l${String(index)}`, '../d']));
+    expect(writablePaths({ root: 'public', writable, links: many })).toBeUndefined();
+
+    const long = 'x'.repeat(250);
+    const chain = ['public', 'a', 'b', 'c', 'e', 'd'];
+    const links = new Map(chain.slice(1).map((to, index) => [`${chain[index] ?? ''}/${long}`, `../${to}`]));
+    expect(writablePaths({ root: 'public', writable, links })).toBeUndefined();
   });
 });
