@@ -37,7 +37,7 @@ describe('backups', () => {
   let account: Pick<SqlLoadOptions, 'user' | 'password' | 'database'>;
 
   beforeAll(async () => {
-    lab = await openLab({ machines: 2 });
+    lab = await openLab({ machines: 3 });
     [b1, b2] = [lab.machine('b1'), lab.machine('b2')];
     await install(b1);
     await join(b2, await tokenOn(b1));
