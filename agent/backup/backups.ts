@@ -188,11 +188,12 @@ export class Backups {
     const { clock } = this.#parts;
     if (clock.monotonicMs() < this.#pausedUntilMs) return;
     const repository = await this.#repository(view);
-    const isFirst = this.#copies.length === 0;
     const now = clock.now();
+    // The check takes much of a machine's time, so it waits for the night.
+    const isNightly = this.#copies.length > 0 && isCopyDue(this.#copies, new Date(0), now);
     if (isCopyDue(this.#copies, (await oldestLog()) ?? now, now)) {
       await this.#copyAll(repository, view);
-      if (!isFirst && (await this.#mayVerify())) await this.#verify(repository);
+      if (isNightly && (await this.#mayVerify())) await this.#verify(repository);
     } else if (clock.monotonicMs() - this.#hourlyMs > hourMs) {
       if (this.#filesMs < longestFilesMs) await this.#copyFiles(repository);
       await this.#forget(repository, view, false);

@@ -19,6 +19,9 @@ const bad = (text: string): Said => ({ text, isProblem: true });
 /** More applications would not fit on one line. Their section has all. */
 const namedApplications = 4;
 
+/** With this load, work waits for a processor as long as it runs. */
+const overloadPerCore = 2;
+
 /** The answers below the verdict. Those whose report has not arrived are left out. */
 export function summaryOf(known: Known): readonly Answer[] {
   const all = {
@@ -48,7 +51,9 @@ function machines(known: Known): Said | undefined {
     const trouble = troubleOf(node, fullestDisk(known, node.id)?.share ?? 0);
     return trouble === undefined ? [] : [`${node.name} (${trouble})`];
   });
-  return troubled.length === 0 ? good('None needs attention.') : bad(`Look at ${troubled.join(', ')}.`);
+  if (troubled.length > 0) return bad(`Look at ${troubled.join(', ')}.`);
+  const busy = nodes.filter(({ load = 0 }) => load >= overloadPerCore).map(({ name }) => name);
+  return busy.length === 0 ? good('None needs attention.') : bad(`All work. Overloaded: ${busy.join(', ')}.`);
 }
 
 function troubleOf({ verdict, roles }: NodeStatus, disk: number): string | undefined {

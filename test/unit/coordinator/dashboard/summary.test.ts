@@ -69,6 +69,7 @@ test.each<[string, Known]>([
     { status: status({ risks: [{ code: 'many-errors', sentence: '', next: '' }] }) },
   ],
   ['Visitors! Sites are down.', { status: status({ verdict: { level: 'critical', sentence: '' } }) }],
+  ['Machines! All work. Overloaded: b1.', { status: status({ nodes: [nodeStatus('b1', { load: 3 })] }) }],
   ['Machines: None needs attention.', { status: status() }],
   ['Machines! Look at b2 (failing: db).', { status: failingDb }],
   ['Machines! Look at b2 (disk 100 %).', { status: status(), nodes: [fullDisk] }],
