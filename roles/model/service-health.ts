@@ -27,5 +27,6 @@ function troubleOf({ unit, label }: ServiceSpec, { services, loaded }: Observed)
   if (state?.active === 'activating') return { state: 'starting', reason: `${label} is being started` };
   const everTried = loaded[unit] !== undefined || state?.active === 'failed';
   if (!everTried) return { state: 'starting', reason: `${label} is being set up` };
-  return { state: 'failing', reason: `${label} is ${state?.active ?? 'not installed'}` };
+  const what = state?.active === 'failed' ? 'has failed' : `is ${state?.active ?? 'not installed'}`;
+  return { state: 'failing', reason: `${label} ${what}` };
 }

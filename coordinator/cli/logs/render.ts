@@ -6,6 +6,8 @@ const mostRows = 10;
 
 const averageMs = ({ count, totalMs }: Tally): number => Math.round(totalMs / count);
 
+const momentOf = (at: string): string => oneLine(at.slice(0, 19).replace('T', ' '));
+
 /** The pages, errors and crawlers of `muster report`. Each part ends with an empty line. */
 export function renderTraffic({ requests, pages, errors, crawlers }: Traffic, paint: Paint): string {
   const count = { title: 'COUNT', right: true };
@@ -27,13 +29,19 @@ export function renderTraffic({ requests, pages, errors, crawlers }: Traffic, pa
     ...(rows === 0 ? ['none'] : lines),
     '',
   ];
-  const causes = top(errors, byCount).map(([key, tally]) => [String(tally.count), key]);
+  const causes = top(errors, byCount).map(([key, { count: times, first, last }]) => [
+    String(times),
+    momentOf(first),
+    momentOf(last),
+    key,
+  ]);
+  const errorColumns = [count, { title: 'FIRST (UTC)' }, { title: 'LAST' }, { title: 'CAUSE' }];
   return [
     `The web servers answered ${String(requests)} requests. Answers from the cache are not included.`,
     '',
     ...timed('Slowest pages', 'PAGE', pages, averageMs),
     ...timed('Most requested pages', 'PAGE', pages, byCount),
-    ...part('Errors', causes.length, table([count, { title: 'CAUSE' }], causes)),
+    ...part('Errors', causes.length, table(errorColumns, causes)),
     ...timed('Crawlers', 'NAME', crawlers, byCount),
     '',
   ].join('\n');

@@ -4,6 +4,9 @@ import type { LogLine } from '../../protocol/logs.ts';
 export interface Tally {
   count: number;
   totalMs: number;
+  /** When it happened first and last, in ISO 8601. The lines come oldest first. */
+  first: string;
+  last: string;
 }
 
 /** Apache's format `combined`, and the milliseconds of the request. rsyslog cuts off the end of a very long line. */
@@ -26,19 +29,19 @@ export class Traffic {
   readonly errors = new Map<string, Tally>();
   readonly crawlers = new Map<string, Tally>();
 
-  add({ source, message }: LogLine): void {
+  add({ at, source, message }: LogLine): void {
     const [, app, kind] = /^site-(.+)-(access|error)$/.exec(source) ?? [];
-    if (kind === 'error') count(this.errors, `${app}: ${causeOf(message)}`);
+    if (kind === 'error') count(this.errors, at, `${app}: ${causeOf(message)}`);
     const found = kind === 'access' ? request.exec(message)?.groups : undefined;
     if (found === undefined) return;
     const { method, path = '', status, agent = '', ms = '0' } = found;
     // /orders/17 and /orders/18 are the same page.
     const page = `${app}: ${method} ${path.replaceAll(/(?<=\/)(\d+|[\da-f-]{16,})(?=\/|$)/g, 'N')}`;
     this.requests += 1;
-    count(this.pages, page, Number(ms));
-    if (Number(status) >= 500) count(this.errors, `${page} answers ${status}`);
+    count(this.pages, at, page, Number(ms));
+    if (Number(status) >= 500) count(this.errors, at, `${page} answers ${status}`);
     const name = crawler.exec(agent.slice(0, 400))?.[0];
-    if (name !== undefined) count(this.crawlers, name, Number(ms));
+    if (name !== undefined) count(this.crawlers, at, name, Number(ms));
   }
 }
 
@@ -52,9 +55,9 @@ function causeOf(message: string): string {
     .replaceAll(/\/var\/lib\/muster\/apps\/[^/]+\/releases\/[^/]+\//g, '');
 }
 
-function count(tallies: Map<string, Tally>, text: string, ms = 0): void {
+function count(tallies: Map<string, Tally>, at: string, text: string, ms = 0): void {
   const wanted = text.slice(0, longestKey);
   const key = tallies.has(wanted) || tallies.size < mostKeys ? wanted : '(all others)';
-  const tally = tallies.get(key) ?? { count: 0, totalMs: 0 };
-  tallies.set(key, { count: tally.count + 1, totalMs: tally.totalMs + ms });
+  const tally = tallies.get(key) ?? { count: 0, totalMs: 0, first: at };
+  tallies.set(key, { count: tally.count + 1, totalMs: tally.totalMs + ms, first: tally.first, last: at });
 }

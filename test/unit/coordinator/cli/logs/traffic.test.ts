@@ -6,7 +6,8 @@ const access = (path: string, status: number, agent: string, ms: string): string
 
 function trafficOf(source: string, ...messages: string[]): Traffic {
   const traffic = new Traffic();
-  for (const message of messages) traffic.add({ at: '', node: 'b1', source, message });
+  for (const [index, message] of messages.entries())
+    traffic.add({ at: String(index), node: 'b1', source, message });
   return traffic;
 }
 
@@ -18,8 +19,8 @@ test('requests are counted by page, without numbers and queries', () => {
     access('/', 200, 'an older line', ''),
   );
   expect(Object.fromEntries(pages)).toEqual({
-    'shop: GET /orders/N': { count: 2, totalMs: 400 },
-    'shop: GET /': { count: 1, totalMs: 0 },
+    'shop: GET /orders/N': { count: 2, totalMs: 400, first: '0', last: '1' },
+    'shop: GET /': { count: 1, totalMs: 0, first: '2', last: '2' },
   });
   expect([...errors.keys()]).toEqual(['shop: GET /orders/N answers 502']);
   expect([...crawlers.keys()]).toEqual(['Googlebot']);
@@ -30,6 +31,6 @@ test('errors of different clients and releases have one cause', () => {
     `[Sat Jan 31 14:00:00.1 2026] [proxy_fcgi:error] [pid 7] [client ${client}] AH01071: Got error 'PHP message: PHP Warning: no $a in /var/lib/muster/apps/shop/releases/${release}/a.php on line 3', referer: http://${client}/`;
   const { errors } = trafficOf('site-shop-error', error('10.0.0.1:5', 'r1'), error('10.0.0.2:6', 'r2'));
   expect(Object.fromEntries(errors)).toEqual({
-    'shop: PHP Warning: no $a in a.php on line 3': { count: 2, totalMs: 0 },
+    'shop: PHP Warning: no $a in a.php on line 3': { count: 2, totalMs: 0, first: '0', last: '1' },
   });
 });
