@@ -41,7 +41,7 @@ function visitors({ status, requestsPerSecond }: Known): Said | undefined {
     typeof requestsPerSecond === 'number' ? ` Requests a second: ${rounded(requestsPerSecond)}.` : '';
   return status.risks.some(({ code }) => code === 'many-errors')
     ? bad(`Many requests fail.${traffic}`)
-    : good(`Pages are served.${traffic}`);
+    : good(`The sites are up.${traffic}`);
 }
 
 function machines(known: Known): Said | undefined {
@@ -92,12 +92,13 @@ function backup(known: Known): Said | undefined {
     .flatMap(({ kind, at }) => (kind === 'log' ? [at] : []))
     .toSorted()
     .toReversed();
-  const made = `Made ${since(full.at)}${changes === undefined ? '' : `, changes ${since(changes)}`}.`;
+  const place = backups.outside ? '' : ', only inside the cluster';
+  const made = `Made ${since(full.at)}${place}.${changes === undefined ? '' : ` Updated ${since(changes)}.`}`;
   const { check } = backups;
   if (check === undefined) return good(`${made} Not checked yet.`);
   if (check.state === 'running') return good(`${made} It is being checked.`);
   return check.state === 'done'
-    ? good(`${made} Restored and checked ${since(check.startedAt)}.`)
+    ? good(`${made} Check passed ${since(check.startedAt)}.`)
     : bad(`${made} Its check has failed.`);
 }
 

@@ -145,6 +145,8 @@ describe('backups', () => {
       deadlineMs: settleMs,
     });
 
+    // A restore ends before the second that it is given.
+    await queryServer(b3, 'SELECT SLEEP(1)');
     await muster(b1, 'db', 'restore', 'shop', '--to', new Date().toISOString());
     const beside = await b3.exec(['mariadb', `--socket=${socket}`, '-N', '-e', 'SHOW TABLES FROM shop']);
     expect(beside.stdout).toContain('late');

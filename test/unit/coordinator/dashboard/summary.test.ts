@@ -63,7 +63,7 @@ const fullDisk = {
 } satisfies NodeReport;
 
 test.each<[string, Known]>([
-  ['Visitors: Pages are served. Requests a second: 2.5.', { status: status(), requestsPerSecond: 2.5 }],
+  ['Visitors: The sites are up. Requests a second: 2.5.', { status: status(), requestsPerSecond: 2.5 }],
   [
     'Visitors! Many requests fail.',
     { status: status({ risks: [{ code: 'many-errors', sentence: '', next: '' }] }) },
@@ -83,9 +83,9 @@ test.each<[string, Known]>([
     { ...servers('primary', 'replica'), status: failingDb },
   ],
   ['Databases! No server takes writes.', servers('silent', 'replica')],
-  ['Backup: Made 10 min ago, changes 20 s ago. Not checked yet.', backups()],
-  ['Backup: Made 10 min ago, changes 20 s ago. Restored and checked 5 min ago.', backups('done')],
-  ['Backup! Made 10 min ago, changes 20 s ago. Its check has failed.', backups('failed')],
+  ['Backup: Made 10 min ago. Updated 20 s ago. Not checked yet.', backups()],
+  ['Backup: Made 10 min ago. Updated 20 s ago. Check passed 5 min ago.', backups('done')],
+  ['Backup! Made 10 min ago. Updated 20 s ago. Its check has failed.', backups('failed')],
 ])('%s', (line, known) => {
   const lines = summaryOf(known).map(
     ({ subject, text, isProblem }) => `${subject}${isProblem ? '!' : ':'} ${text}`,
