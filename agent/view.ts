@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { DecisionSet } from '../coordinator/store/codec.ts';
 import { keyOf } from '../coordinator/store/keys.ts';
-import { joinSettings } from '../coordinator/store/settings.ts';
+import { joinSettings, withoutRetired } from '../coordinator/store/settings.ts';
 import type { DecisionSource } from '../coordinator/store/source.ts';
 import type { Assignment } from '../roles/model/assignment.ts';
 import type { Facts } from '../roles/model/facts.ts';
@@ -92,7 +92,7 @@ function lastGoodSettings({ journal, config }: ViewSourceParts): (known: Decisio
     const stored = [known.settings, known.updates, first.web, ...Object.values(known.sections)];
     if (stored.length === last.length && stored.every((value, index) => value === last[index])) return good;
     last = stored;
-    const parsed = Settings.safeParse({ ...joinSettings(known), ...first });
+    const parsed = Settings.safeParse({ ...joinSettings(known), ...withoutRetired(first) });
     if (parsed.success) {
       good = parsed.data;
       problems.over();

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { keptCopies } from '../../coordinator/decide/backups.ts';
+import { keptCopies, spareLogs } from '../../coordinator/decide/backups.ts';
 import { dataDirectory } from '../../roles/db/service.ts';
 import { type BackupSettings, innerTarget } from '../../roles/model/backup.ts';
 import { MusterError } from '../../roles/model/errors.ts';
@@ -9,9 +9,9 @@ import type { Clock, Questions, Sql } from '../../roles/model/ports.ts';
 import { backupPieces } from '../host/backup.ts';
 import { requireCopySpace } from '../host/copy-space.ts';
 import { staysMounted } from '../host/mounts.ts';
-import { type Repository, runRestic } from '../host/restic.ts';
+import { listCopies, type Repository, runRestic } from '../host/restic.ts';
 import { oldestLog } from '../host/restored-server.ts';
-import { requireCommonFiles } from './repository.ts';
+import { copiesIn, requireCommonFiles } from './repository.ts';
 
 /** What a new machine needs to become the same cluster: its identity, its authority and its decisions. */
 export const clusterState = [paths.nodeConfig, paths.identity, paths.pki, paths.decisions];
@@ -103,5 +103,7 @@ export async function forgetCopies(
 ): Promise<void> {
   for (const words of keptCopies(settings))
     await runRestic(repository, ['forget', '--quiet', ...words], signal);
+  const spare = spareLogs(copiesIn(await listCopies(repository, signal)), settings);
+  if (spare.length > 0) await runRestic(repository, ['forget', '--quiet', ...spare], signal);
   if (prune) await runRestic(repository, ['prune', '--quiet'], signal);
 }

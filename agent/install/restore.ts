@@ -1,5 +1,5 @@
 import type { RestoreClusterOptions } from '../../coordinator/cli/context.ts';
-import { newest } from '../../coordinator/decide/backups.ts';
+import { newest, restoreSources } from '../../coordinator/decide/backups.ts';
 import type { Copy } from '../../coordinator/protocol/backups.ts';
 import { decode } from '../../coordinator/store/codec.ts';
 import { forNewMachine } from '../../coordinator/store/seed.ts';
@@ -50,7 +50,9 @@ export async function runRestore(
   const { signal } = new AbortController();
   const copies = copiesIn(await listCopies(repository, signal));
   const [log, uploads] = [requireCopy(copies, 'log'), requireCopy(copies, 'files')];
-  await requireConsent(options, parts, log);
+  // The newest log may continue no copy of the data, if a new replica had just taken over the backups.
+  const [source] = restoreSources(copies, clock.now());
+  await requireConsent(options, parts, source?.log ?? source?.databases ?? log);
   talk.say('Restoring the databases…');
   const reached = await restoreDatabases(repository, copies, clock.now(), signal);
   talk.say(`The databases are those of ${reached.toISOString()}. Restoring the files…`);

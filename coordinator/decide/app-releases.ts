@@ -290,5 +290,5 @@ export function ended(application: Application, next: Next, { why, now, rollout 
 function commandNote(application: Application, { release, phase, back }: Next): string {
   const failed = releaseOf(application, release);
   if (back || phase === 'spread' || failed?.manifest.release === undefined) return '';
-  return `. Its release command may have changed the database; to undo that: muster db restore ${application.name} --to ${failed.at}`;
+  return `. Its release command may have changed the database; to look at the data from before it: muster db restore ${application.name} --to ${failed.at}`;
 }

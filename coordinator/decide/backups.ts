@@ -106,9 +106,21 @@ export function logsBetween(first: string, end = first): readonly string[] {
 }
 
 /**
- * Which copies are kept, as arguments of `restic forget`. Each log contains those before it, as long as the server keeps
- * them. So of the logs, the last of each day is enough. Recent copies of the data all stay: one that is made after an
- * accident must not replace the one from before it.
+ * The ids of the logs that are no longer needed. A log contains the earlier ones of its node that begin at the same time.
+ * So the last of each day is enough, for `days` days. After a restore or a new copy of the data, the logs begin later.
+ */
+export function spareLogs(copies: readonly Copy[], { days }: BackupSettings): readonly string[] {
+  const logs = copies.filter(({ kind }) => kind === 'log').toSorted((a, b) => a.at.localeCompare(b.at));
+  const dayOf = ({ at }: Copy): string => at.slice(0, 10);
+  const keptDays = [...new Set(logs.map(dayOf))].slice(-days);
+  const last = new Map(logs.map((log) => [`${log.node} ${log.since ?? ''} ${dayOf(log)}`, log]));
+  const kept = new Set([...last.values()].filter((log) => keptDays.includes(dayOf(log))));
+  return logs.filter((log) => !kept.has(log)).map(({ id }) => id);
+}
+
+/**
+ * Which copies of the data and of the files are kept, as arguments of `restic forget`. Recent ones all stay: one that is made
+ * after an accident must not replace the one from before it.
  */
 export function keptCopies({ days, weeks, months }: BackupSettings): readonly (readonly string[])[] {
   const daily = ['--keep-last', '1', '--keep-daily', String(days)];
@@ -116,6 +128,5 @@ export function keptCopies({ days, weeks, months }: BackupSettings): readonly (r
   return [
     ['--tag', 'databases', '--group-by', '', '--keep-within', `${String(days)}d`, ...daily, ...longer],
     ['--tag', 'files', '--group-by', '', '--keep-within', '1d', ...daily, ...longer],
-    ['--tag', 'log', '--group-by', 'host', ...daily],
   ];
 }

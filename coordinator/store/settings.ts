@@ -39,13 +39,19 @@ export function joinSettings({
   const own = ownSections.flatMap((name) => (name in sections ? [[name, sections[name]] as const] : []));
   // A former version of muster did not store `updates`.
   return {
-    ...Object.fromEntries(Object.entries(settings ?? {}).map(withoutRetired)),
+    ...withoutRetired(settings),
     ...Object.fromEntries(own),
     updates: updates ?? UpdateSettings.parse({}),
   };
 }
 
-function withoutRetired([name, section]: [string, unknown]): [string, unknown] {
-  if (typeof section !== 'object' || section === null || !(name in retiredKeys)) return [name, section];
-  return [name, Object.fromEntries(Object.entries(section).filter(([key]) => key !== retiredKeys[name]))];
+/** The sections of settings that may come from a former version of muster, without the keys that no longer exist. */
+export function withoutRetired(settings: unknown): Readonly<Record<string, unknown>> {
+  const sections = Object.entries(settings ?? {}).map(([name, section]: [string, unknown]) => {
+    if (typeof section !== 'object' || section === null || !(name in retiredKeys))
+      return [name, section] as const;
+    const keys = Object.entries(section).filter(([key]) => key !== retiredKeys[name]);
+    return [name, Object.fromEntries(keys)] as const;
+  });
+  return Object.fromEntries(sections);
 }

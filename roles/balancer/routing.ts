@@ -89,6 +89,8 @@ function webRules(suffix: string, on: string): string[] {
     `  use_backend once${suffix} if ${on}!METH_GET !{ method HEAD OPTIONS }`,
     // A GET may have a body too. Caches receive the whole body before they ask for the page.
     `  use_backend once${suffix} if ${on}{ req.hdr(content-length) -m found } or ${on}{ req.hdr(transfer-encoding) -m found }`,
+    // Without chunks, a page with status 103 could print answers of its own, for the next requests on a shared connection.
+    `  use_backend once${suffix} if ${on}{ req.ver 1.0 }`,
     `  use_backend cache if ${on}reads cached !personal { rand(${askAgain}) eq 0 }`,
   ];
 }

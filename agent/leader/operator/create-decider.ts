@@ -12,6 +12,7 @@ import { requireWitnessPossible } from '../../../coordinator/decide/witness.ts';
 import { schemaVersion } from '../../../coordinator/protocol/cluster.ts';
 import { type SettingsChange, type SettingsReport } from '../../../coordinator/protocol/settings.ts';
 import { decode } from '../../../coordinator/store/codec.ts';
+import { withoutRetired } from '../../../coordinator/store/settings.ts';
 import type { DecisionSource } from '../../../coordinator/store/source.ts';
 import type { CommandId } from '../../../roles/model/command.ts';
 import type { Hardware } from '../../../roles/model/hardware.ts';
@@ -135,8 +136,9 @@ export function createDecider(parts: DeciderParts): Decider {
 
 async function putSettings(
   parts: DeciderParts,
-  { canarySeconds, ...change }: SettingsChange,
+  { canarySeconds, ...asked }: SettingsChange,
 ): Promise<SettingsReport> {
+  const change = { ...asked, settings: withoutRetired(asked.settings) };
   const view = requireView(parts);
   requireSettingsKnown(view, change.settings);
   if (canarySeconds !== undefined) {

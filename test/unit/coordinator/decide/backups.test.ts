@@ -6,6 +6,7 @@ import {
   logsBetween,
   pauseAfter,
   restoreSources,
+  spareLogs,
 } from '../../../../coordinator/decide/backups.ts';
 import type { Copy } from '../../../../coordinator/protocol/backups.ts';
 import { BackupSettings, backupMark } from '../../../../roles/model/backup.ts';
@@ -152,6 +153,26 @@ describe('the databases of a moment are restored from', () => {
   });
 });
 
+it('of the logs, the last of each day stays, also that from before a restore', () => {
+  const log = (id: string, at: string, since: string): Copy => ({
+    id,
+    kind: 'log',
+    node: recordOf(1).id,
+    at,
+    since,
+  });
+  const logs = [
+    log('too old', '2026-01-03T23:00:00Z', 'first'),
+    log('yesterday', '2026-01-04T23:00:00Z', 'first'),
+    log('morning', '2026-01-05T09:00:00Z', 'first'),
+    log('before the loss', '2026-01-05T14:00:00Z', 'first'),
+    log('restored', '2026-01-05T15:00:00Z', 'second'),
+    log('latest', '2026-01-05T16:00:00Z', 'second'),
+  ];
+  const copies = [...logs, copy('databases', local(1, 1))];
+  expect(spareLogs(copies, BackupSettings.parse({ days: 2 }))).toEqual(['too old', 'morning', 'restored']);
+});
+
 it('the settings say how long copies are kept', () => {
   const kept = keptCopies(BackupSettings.parse({ days: 3, weeks: 0, months: 2 })).map((words) =>
     words.join(' '),
@@ -160,7 +181,6 @@ it('the settings say how long copies are kept', () => {
   expect(kept).toEqual([
     `--tag databases --group-by  --keep-within 3d ${daily} --keep-weekly 0 --keep-monthly 2`,
     `--tag files --group-by  --keep-within 1d ${daily} --keep-weekly 0 --keep-monthly 2`,
-    `--tag log --group-by host ${daily}`,
   ]);
 });
 
