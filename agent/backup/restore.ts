@@ -26,8 +26,8 @@ export async function restoreDatabases(
     const names = log.node === databases.node ? logsBetween(first, log.end) : ['binlog.*'];
     const words = names.flatMap((name) => ['--include', `${dataDirectory}/${name}`]);
     await runRestic(repository, ['restore', log.id, '--target', restoredLogs, ...words], signal);
-    await applyLogs(position, log.end, to, signal);
-    const reachedMs = Math.min(to.getTime(), new Date(log.at).getTime());
+    const applied = await applyLogs(position, log.end, to, signal);
+    const reachedMs = Math.min(applied.getTime(), new Date(log.at).getTime());
     return new Date(Math.max(reachedMs, endedAt.getTime()));
   }
   const [first] = copies.flatMap(({ kind, at }) => (kind === 'databases' ? [at] : [])).sort();

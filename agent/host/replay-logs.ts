@@ -9,6 +9,8 @@ import { type LoggedTransaction, transactionsIn } from './replication-logs.ts';
 /** The transactions of some binary logs that a server must repeat: the place of the first one, and the last one. */
 interface Replay extends RelayPlace {
   readonly lastGtid: string;
+  /** The last heartbeat of the primary, if the logs end before the moment. Those of a delayed replica do. */
+  readonly endsAt?: Date;
 }
 
 /**
@@ -48,9 +50,11 @@ async function scan(
   let first: (RelayPlace & { readonly gtid: string }) | undefined;
   let cut: RelayPlace | undefined;
   let lastGtid: string | undefined;
+  let beatSeconds: number | undefined;
   for await (const { file, offset, gtid, seconds, isInternal } of transactionsOf(folder, names)) {
     if (holdsAll(position, gtid)) continue;
     first ??= { file, offset, gtid };
+    if (isInternal) beatSeconds = seconds;
     if (seconds >= toSeconds) cut ??= { file, offset };
     else if (isInternal) cut = undefined;
     if (cut === undefined) lastGtid = gtid;
@@ -58,7 +62,9 @@ async function scan(
   }
   if (first === undefined || lastGtid === undefined) return { replay: undefined, cut };
   if (missingTransactions(position, first.gtid) > 1) throw gap(position, first.gtid);
-  return { replay: { file: first.file, offset: first.offset, lastGtid }, cut };
+  const end =
+    beatSeconds === undefined || beatSeconds >= toSeconds ? {} : { endsAt: new Date(beatSeconds * 1_000) };
+  return { replay: { file: first.file, offset: first.offset, lastGtid, ...end }, cut };
 }
 
 async function* transactionsOf(

@@ -101,14 +101,15 @@ export async function startRestored(signal: AbortSignal): Promise<void> {
 /**
  * Repeats the transactions after a position, up to a moment: see `prepareReplay`. The server reads the logs itself, as a
  * replica does. With `mariadb-binlog | mariadb`, an application could hide statements for root in a comment of its
- * procedure, because client and server do not agree where a comment ends. Throws `command-failed`.
+ * procedure, because client and server do not agree where a comment ends. Returns the moment that the logs reach.
+ * Throws `command-failed`.
  */
 export async function applyLogs(
   position: string,
   end: string | undefined,
   to: Date,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<Date> {
   const replay = await prepareReplay(relayFolder, position, end, to);
   if (replay !== undefined) {
     const run = (...statements: readonly string[]): Promise<string> =>
@@ -121,6 +122,7 @@ export async function applyLogs(
     await run('STOP SLAVE', 'RESET SLAVE ALL');
   }
   await rm(restoredLogs, { recursive: true, force: true });
+  return replay?.endsAt ?? to;
 }
 
 function notApplied(status: string): MusterError {

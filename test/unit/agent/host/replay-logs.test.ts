@@ -59,3 +59,15 @@ it('an application that writes with a later time does not end the restore', asyn
   const replay = await prepareReplay(folder, '0-1-5', `binlog.000002:${forged.length}`, new Date(9_000));
   expect(replay?.lastGtid).toBe('0-1-8');
 });
+
+it.each([
+  { to: 7, endsAt: undefined },
+  { to: 600, endsAt: new Date(7_000) },
+])('logs whose last heartbeat is from second 7 end at $endsAt for second $to', async ({ to, endsAt }) => {
+  const beats = logOf(
+    [6, 7].map((sequence) => ({ server: 1, sequence, seconds: sequence, database: 'muster' })),
+  );
+  await writeFile(join(folder, 'binlog.000002'), beats);
+  const replay = await prepareReplay(folder, '0-1-5', `binlog.000002:${beats.length}`, new Date(to * 1_000));
+  expect(replay?.endsAt).toEqual(endsAt);
+});
