@@ -26,7 +26,10 @@ if (!printed.some((line) => line.includes('found:'))) throw new Error('the input
 let [shownSeconds, lastSeconds] = [0, 0];
 const rows = ['$ npm run lab -- demo', ...printed].map((line, index) => {
   const seconds = index === 0 ? 0 : Number.parseFloat(line);
-  shownSeconds += Math.min(longestWaitSeconds, Math.max(shortestWaitSeconds, (seconds - lastSeconds) / speed));
+  shownSeconds += Math.min(
+    longestWaitSeconds,
+    Math.max(shortestWaitSeconds, (seconds - lastSeconds) / speed),
+  );
   lastSeconds = seconds;
   const place = `x="${marginPixels}" y="${marginPixels + (index + 0.75) * linePixels}"`;
   return `<text ${place} class="${classOf(line)}" style="animation-delay:${shownSeconds.toFixed(1)}s">${escaped(line)}</text>`;

@@ -112,9 +112,9 @@ export function logsBetween(first: string, end = first): readonly string[] {
 export function spareLogs(copies: readonly Copy[], { days }: BackupSettings): readonly string[] {
   const logs = copies.filter(({ kind }) => kind === 'log').toSorted((a, b) => a.at.localeCompare(b.at));
   const dayOf = ({ at }: Copy): string => at.slice(0, 10);
-  const keptDays = [...new Set(logs.map(dayOf))].slice(-days);
+  const keptDays = new Set([...new Set(logs.map(dayOf))].slice(-days));
   const last = new Map(logs.map((log) => [`${log.node} ${log.since ?? ''} ${dayOf(log)}`, log]));
-  const kept = new Set([...last.values()].filter((log) => keptDays.includes(dayOf(log))));
+  const kept = new Set([...last.values()].filter((log) => keptDays.has(dayOf(log))));
   return logs.filter((log) => !kept.has(log)).map(({ id }) => id);
 }
 

@@ -196,7 +196,7 @@ function tokenAnswers(orders: string[]): TokenAnswers {
 }
 
 /** A token as a node creates it. */
-export const sampleToken: Token = {
+const sampleToken: Token = {
   id: 'taaaaaaaaaaaa',
   secret: 'AAECAwQFBgcICQoLDA0ODw',
   clusterId: 'caaaaaaaaaaaa',

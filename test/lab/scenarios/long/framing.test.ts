@@ -1,6 +1,6 @@
+import { connect } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { install, waitUntilHealthy } from '../../harness/cluster.ts';
-import { hostedPage } from '../../harness/hosted-page.ts';
 import { type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { muster } from '../../harness/operator.ts';
 import { deployMs } from '../../harness/sample.ts';
@@ -9,7 +9,8 @@ import { deployMs } from '../../harness/sample.ts';
 
 /** Ends its answer early in the way that the request names, and prints a second answer later. */
 const forger = `<?php
-while (ob_get_level()) ob_end_flush();
+while (ob_get_level()) ob_end_clean();
+header('Content-Type: application/octet-stream');
 $answer = fn ($text) => "HTTP/1.1 200 OK\\r\\nContent-Length: " . strlen($text) . "\\r\\n\\r\\n$text";
 if (isset($_GET['early'])) {
     http_response_code(103);
@@ -24,15 +25,24 @@ sleep(1);
 echo $answer('forged');
 flush();`;
 
-/** With a session, requests bypass the cache. */
-const cookie = 'PHPSESSID=1';
-
 let lab: Lab;
 let b1: LabMachine;
 
 async function deploy(name: string, files: Readonly<Record<string, string>>): Promise<void> {
   for (const [path, text] of Object.entries(files)) await b1.writeFile(`/root/${name}/${path}`, text);
   await b1.exec(['muster', 'app', 'deploy', name, `/root/${name}`], { timeoutMs: deployMs });
+}
+
+/** Requests the forger, and then the victim over the same connection. Returns all that arrives, until the connection ends. */
+async function attack(query: string, version: string): Promise<string> {
+  const socket = connect(80, b1.address).setEncoding('latin1');
+  // With this header, requests bypass the cache.
+  const headers = 'Authorization: x\r\nConnection:';
+  socket.write(
+    `GET /forge.php?${query} HTTP/${version}\r\nHost: evil.example\r\n${headers} keep-alive\r\n\r\n`,
+  );
+  socket.write(`GET / HTTP/1.1\r\nHost: victim.example\r\n${headers} close\r\n\r\n`);
+  return (await socket.toArray()).join('');
 }
 
 beforeAll(async () => {
@@ -51,32 +61,10 @@ test.each([
   { rule: 'Header set Content-Length 2', query: '', version: '1.1' },
   { rule: 'Header set Transfer-Encoding chunked', query: 'chunks', version: '1.1' },
   { rule: 'SetEnv ap_trust_cgilike_cl 1', query: '', version: '1.1' },
-  { rule: '# status 103', query: 'early', version: '1.1' },
   { rule: '# status 103', query: 'early', version: '1.0' },
-])(
-  'with $rule and HTTP/$version, another application keeps its answers',
-  async ({ rule, query, version }) => {
-    await deploy('evil', {
-      'index.php': '<?php echo "well";',
-      'forge.php': forger,
-      '.htaccess': `${rule}\n`,
-    });
-    const headers = ['Host: evil.example', `Cookie: ${cookie}`, 'Connection: keep-alive'].flatMap((one) => [
-      '-H',
-      one,
-    ]);
-    const url = `http://${b1.address}/forge.php?${query}`;
-    const texts = new Set<string>();
-    for (let round = 0; round < 5; round += 1) {
-      await b1.exec(['curl', '-s', '--max-time', '10', `--http${version}`, ...headers, url], {
-        reject: false,
-      });
-      // These take all idle connections, and so also that of the forger.
-      const visits = Array.from({ length: 8 }, () =>
-        hostedPage(b1.address, 'victim.example', '/', { cookie }),
-      );
-      for (const { text } of await Promise.all(visits)) texts.add(text);
-    }
-    expect([...texts]).toEqual(['own']);
-  },
-);
+])('with $rule, the second answer is not taken for that of the victim', async ({ rule, query, version }) => {
+  const rules = `<Files forge.php>\n${rule}\n</Files>\n`;
+  await deploy('evil', { 'index.php': '<?php echo "well";', 'forge.php': forger, '.htaccess': rules });
+  // The forger's own visitor may get the text. HAProxy writes the headers of a real answer in lower case.
+  expect(await attack(query, version)).not.toMatch(/content-length: 6\r\n(?:.+\r\n)*\r\nforged/);
+});

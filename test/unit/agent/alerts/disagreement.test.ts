@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { Alerts, alertPeriodMs } from '../../../../agent/alerts/alerts.ts';
 import { statusReport } from '../../../../agent/api/status.ts';
 import type { Details } from '../../../../roles/model/facts.ts';
+import type { NodeView } from '../../../../roles/model/view.ts';
 import { FakeClock } from '../../../support/fake-clock.ts';
 import { FakeFiles } from '../../../support/fake-files.ts';
 import { samplePlaceInput } from '../../../support/fake-handle.ts';
@@ -12,7 +13,7 @@ it.each([0, 1])('a problem that only node %i sees is sent once, and so is its en
   const sent: string[] = [];
   const published: Details[] = [{}, {}];
   let isThere = true;
-  const nodes = () =>
+  const nodes = (): readonly NodeView[] =>
     published.map((details, index) => {
       const node = nodeView(index + 1);
       return { ...node, ...(node.facts && { facts: { ...node.facts, details: { node: details } } }) };
