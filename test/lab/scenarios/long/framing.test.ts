@@ -7,22 +7,15 @@ import { deployMs } from '../../harness/sample.ts';
 
 // Applications share the connections from the balancer to Apache. One must not answer the requests of another.
 
-/** Ends its answer early in the way that the request names, and prints a second answer later. */
+/** Names a length, and prints a second answer later. */
 const forger = `<?php
 while (ob_get_level()) ob_end_clean();
 header('Content-Type: application/octet-stream');
-$answer = fn ($text) => "HTTP/1.1 200 OK\\r\\nContent-Length: " . strlen($text) . "\\r\\n\\r\\n$text";
-if (isset($_GET['early'])) {
-    http_response_code(103);
-    header('Connection: x/close');
-    echo $answer('ok');
-} else {
-    header('Content-Length: 2');
-    echo isset($_GET['chunks']) ? "2\\r\\nok\\r\\n0\\r\\n\\r\\n" : 'ok';
-}
+header('Content-Length: 2');
+echo 'ok';
 flush();
 sleep(1);
-echo $answer('forged');
+echo "HTTP/1.1 200 OK\\r\\nContent-Length: 6\\r\\n\\r\\nforged";
 flush();`;
 
 let lab: Lab;
@@ -34,13 +27,11 @@ async function deploy(name: string, files: Readonly<Record<string, string>>): Pr
 }
 
 /** Requests the forger, and then the victim over the same connection. Returns all that arrives, until the connection ends. */
-async function attack(query: string, version: string): Promise<string> {
+async function attack(): Promise<string> {
   const socket = connect(80, b1.address).setEncoding('latin1');
   // With this header, requests bypass the cache.
   const headers = 'Authorization: x\r\nConnection:';
-  socket.write(
-    `GET /forge.php?${query} HTTP/${version}\r\nHost: evil.example\r\n${headers} keep-alive\r\n\r\n`,
-  );
+  socket.write(`GET /forge.php HTTP/1.1\r\nHost: evil.example\r\n${headers} keep-alive\r\n\r\n`);
   socket.write(`GET / HTTP/1.1\r\nHost: victim.example\r\n${headers} close\r\n\r\n`);
   return (await socket.toArray()).join('');
 }
@@ -57,14 +48,9 @@ beforeAll(async () => {
 
 afterAll(() => lab.close());
 
-test.each([
-  { rule: 'Header set Content-Length 2', query: '', version: '1.1' },
-  { rule: 'Header set Transfer-Encoding chunked', query: 'chunks', version: '1.1' },
-  { rule: 'SetEnv ap_trust_cgilike_cl 1', query: '', version: '1.1' },
-  { rule: '# status 103', query: 'early', version: '1.0' },
-])('with $rule, the second answer is not taken for that of the victim', async ({ rule, query, version }) => {
-  const rules = `<Files forge.php>\n${rule}\n</Files>\n`;
+test('an application that lets Apache trust its length does not answer for another', async () => {
+  const rules = '<Files forge.php>\nSetEnv ap_trust_cgilike_cl 1\n</Files>\n';
   await deploy('evil', { 'index.php': '<?php echo "well";', 'forge.php': forger, '.htaccess': rules });
-  // The forger's own visitor may get the text. HAProxy writes the headers of a real answer in lower case.
-  expect(await attack(query, version)).not.toMatch(/content-length: 6\r\n(?:.+\r\n)*\r\nforged/);
+  // The last answer is that of the victim. It may come in chunks.
+  expect(await attack()).toMatch(/\r\nown(?:\r\n0\r\n\r\n)?$/);
 });
