@@ -27,7 +27,8 @@ describe('an alert', () => {
     expect(reportsOn(cluster, ordinal)).toEqual([1, 0]);
     await cluster.advance(90);
     await cluster.node(ordinal).start();
-    await cluster.advance(90);
+    // The last node notices within one turn. Then a minute passes, and 25 s if the second node has to send.
+    await cluster.advance(100);
     expect(reportsOn(cluster, ordinal)).toEqual([1, 1]);
     expect(cluster.alerts.flatMap(({ ended }) => ended)).toContainEqual(
       expect.objectContaining({ minutes: 2 }),
