@@ -4,7 +4,7 @@ import { figure, row, say, tableHead } from './figures.ts';
 
 /**
  * Plays the demo with `runs` seeds from `firstSeed` on, each on new machines. Prints the ledger of each seed, and then
- * that of all. A run takes about five minutes. If something is lost, the exit code is 1.
+ * that of all. A run takes about six minutes. If something is lost, the exit code is 1.
  */
 export async function benchDemo(runs = 50, firstSeed = 1): Promise<void> {
   const all: Totals[] = [];
