@@ -14,11 +14,13 @@ export const RequestTimeoutSeconds = z
     'How long a page may take without sending anything. After that the visitor gets status 504. Uploads and downloads may take longer.',
   );
 
+const WebTimeout = z.object({ requestTimeoutSeconds: RequestTimeoutSeconds });
+
 /**
  * How many seconds a balancer waits for a web server that sends nothing. A short limit for pages does not shorten it,
  * because a request may also wait for a free PHP worker.
  */
 export function serverTimeoutSeconds({ settings }: Pick<View, 'settings'>): number {
-  const web = z.object({ requestTimeoutSeconds: RequestTimeoutSeconds }).parse(settings['web'] ?? {});
+  const web = WebTimeout.parse(settings['web'] ?? {});
   return Math.max(usualSeconds, web.requestTimeoutSeconds);
 }

@@ -1,18 +1,14 @@
 import type { BackupKeyReport, BackupsReport } from '../../protocol/backups.ts';
 import { table } from '../render/table.ts';
 import { oneLine, type Paint } from '../render/text.ts';
-import { ago } from '../render/time.ts';
+import { ago, dayAndTime } from '../render/time.ts';
 
 /** Where the backups are, what can be restored, and one line for each backup, the newest first. */
 export function renderBackups(report: BackupsReport, now: Date, paint: Paint): string {
   const sentences = backupSentences(report, now, paint);
   const databases = report.trouble === undefined ? backupsIn(report) : [];
   if (databases.length === 0) return `${sentences.join('\n')}\n`;
-  const rows = databases.map(({ id, at }) => [
-    at.slice(0, 19).replace('T', ' '),
-    ago(new Date(at), now),
-    id.slice(0, 8),
-  ]);
+  const rows = databases.map(({ id, at }) => [dayAndTime(at), ago(new Date(at), now), id.slice(0, 8)]);
   const [titles = '', ...lines] = table([{ title: 'BACKUP (UTC)' }, { title: 'AGE' }, { title: 'ID' }], rows);
   return `${[...sentences, paint('dim', titles), ...lines].join('\n')}\n`;
 }
@@ -22,9 +18,17 @@ export function backupsIn({ copies }: BackupsReport): BackupsReport['copies'] {
   return copies.filter(({ kind }) => kind === 'databases').toSorted((a, b) => b.at.localeCompare(a.at));
 }
 
+/** When the changes of the databases were last copied, in ISO 8601. Undefined if they never were. */
+export function lastChangesAt({ copies }: BackupsReport): string | undefined {
+  return copies
+    .flatMap(({ kind, at }) => (kind === 'log' ? [at] : []))
+    .toSorted()
+    .at(-1);
+}
+
 /** Where the backups are, how old the last changes in them are, the last tasks, and what is wrong. */
 export function backupSentences(report: BackupsReport, now: Date, paint: Paint): string[] {
-  const { node, target, outside, copies, trouble, task, check } = report;
+  const { node, target, outside, trouble, task, check } = report;
   const place = outside ? '' : ', which is inside the cluster';
   const head = `${node} makes the backups. They are stored in ${oneLine(target)}${place}.`;
   const tasks = [check, task?.what === check?.what ? undefined : task].flatMap((one) =>
@@ -36,8 +40,7 @@ export function backupSentences(report: BackupsReport, now: Date, paint: Paint):
   );
   if (trouble !== undefined) return [head, ...tasks, `${paint('yellow', '!')} ${oneLine(trouble)}`];
   if (backupsIn(report).length === 0) return [head, ...tasks, 'There is no backup yet.'];
-  const logs = copies.filter(({ kind }) => kind === 'log').map(({ at }) => at);
-  const last = logs.toSorted().at(-1);
+  const last = lastChangesAt(report);
   const latest = last === undefined ? [] : [`The last changes were copied ${ago(new Date(last), now)}.`];
   return [head, ...latest, ...tasks];
 }

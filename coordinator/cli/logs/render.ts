@@ -1,12 +1,11 @@
 import { table } from '../render/table.ts';
 import { oneLine, type Paint } from '../render/text.ts';
+import { dayAndTime } from '../render/time.ts';
 import type { Tally, Traffic } from './traffic.ts';
 
 const mostRows = 10;
 
 const averageMs = ({ count, totalMs }: Tally): number => Math.round(totalMs / count);
-
-const momentOf = (at: string): string => oneLine(at.slice(0, 19).replace('T', ' '));
 
 /** The pages, errors and crawlers of `muster report`. Each part ends with an empty line. */
 export function renderTraffic({ requests, pages, errors, crawlers }: Traffic, paint: Paint): string {
@@ -31,8 +30,8 @@ export function renderTraffic({ requests, pages, errors, crawlers }: Traffic, pa
   ];
   const causes = top(errors, byCount).map(([key, { count: times, first, last }]) => [
     String(times),
-    momentOf(first),
-    momentOf(last),
+    oneLine(dayAndTime(first)),
+    oneLine(dayAndTime(last)),
     key,
   ]);
   const errorColumns = [count, { title: 'FIRST (UTC)' }, { title: 'LAST' }, { title: 'CAUSE' }];

@@ -27,3 +27,8 @@ export function span(ms: number): string {
 export function timeOfDay(at: Date): string {
   return `${at.toISOString().slice(11, 19)}Z`;
 }
+
+/** A time in ISO 8601 and UTC for a table, as in `2026-01-31 14:05:09`. */
+export function dayAndTime(at: string): string {
+  return at.slice(0, 19).replace('T', ' ');
+}

@@ -1,4 +1,4 @@
-import { backupsIn } from '../../cli/backup/render.ts';
+import { backupsIn, lastChangesAt } from '../../cli/backup/render.ts';
 import { ago } from '../../cli/render/time.ts';
 import type { NodeStatus } from '../../protocol/cluster.ts';
 import { fullestDisk, highShare, type Known, timeIn } from './diagram.ts';
@@ -88,10 +88,7 @@ function backup(known: Known): Said | undefined {
   const [full] = backupsIn(backups);
   if (full === undefined) return bad('There is none yet.');
   const since = (at: string): string => ago(new Date(at), timeIn(known));
-  const [changes] = backups.copies
-    .flatMap(({ kind, at }) => (kind === 'log' ? [at] : []))
-    .toSorted()
-    .toReversed();
+  const changes = lastChangesAt(backups);
   const place = backups.outside ? '' : ', only inside the cluster';
   const made = `Made ${since(full.at)}${place}.${changes === undefined ? '' : ` Updated ${since(changes)}.`}`;
   const { check } = backups;
