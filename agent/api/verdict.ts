@@ -37,10 +37,9 @@ export function verdictOf(
 ): StatusReport['verdict'] {
   if (duplicate !== undefined) return duplicateIdentity(duplicate);
   if (nodes.some(({ self, verdict }) => self && verdict === 'left')) return removed;
-  // The asked node comes first: if it has lost its address, all others only look unreachable.
   const members = nodes
     .filter((node) => node.verdict !== 'left')
-    .toSorted((one, other) => Number(other.self) - Number(one.self));
+    .toSorted((one, other) => placeOf(one) - placeOf(other));
   const roles = vital.filter(({ role }) => readyNodes(members, role) === 0).map(({ missing }) => missing);
   const missing = [...roles, ...stopped];
   const problems = [
@@ -54,6 +53,15 @@ export function verdictOf(
   }
   if (problems.length > 0) return { level: 'degraded', sentence: `Degraded: ${listed(problems)}.` };
   return { level: 'ok', sentence: `OK: ${serving(readyNodes(members, 'web'))}.` };
+}
+
+/**
+ * The order in which the verdict names nodes. The asked node comes first: if it has lost its address, all others only look
+ * unreachable. A role that is starting comes last, because it often only waits for one that has failed elsewhere.
+ */
+function placeOf({ self, verdict, roles }: NodeStatus): number {
+  if (self) return 0;
+  return verdict !== 'alive' || roles.some(({ state }) => state === 'failing') ? 1 : 2;
 }
 
 /** The verdict on a removed node. It reports nothing about the other nodes, because its data are old. */
@@ -91,14 +99,10 @@ export function problemsOf(node: NodeStatus): string[] {
 /** If the sentence cannot name each lost node by itself, it begins with their number. */
 function nodeProblems(members: readonly NodeStatus[]): string[] {
   const lost = members.filter((node) => !isReachable(node));
-  // A role that is starting often only waits for one that has failed elsewhere.
-  const isWorse = ({ verdict, roles }: NodeStatus): boolean =>
-    verdict !== 'alive' || roles.some(({ state }) => state === 'failing');
-  const sorted = members.toSorted((one, other) => Number(isWorse(other)) - Number(isWorse(one)));
-  if (lost.length <= namedProblems) return sorted.flatMap(problemsOf);
+  if (lost.length <= namedProblems) return members.flatMap(problemsOf);
   const names = lost.map(({ name }) => name).join(', ');
   const together = `${String(lost.length)} of ${String(members.length)} nodes do not answer (${names})`;
-  return [together, ...sorted.filter(isReachable).flatMap(problemsOf)];
+  return [together, ...members.filter(isReachable).flatMap(problemsOf)];
 }
 
 function closedPorts({ node, ports }: BlockedNode): string {
