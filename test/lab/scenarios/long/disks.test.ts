@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
 import { eventsOf, statusOf } from '../../harness/cluster.ts';
-import { DbCluster, moveMs, settleMs, summaryOf } from '../../harness/db-cluster.ts';
+import { DbCluster, moveMs, serversSeenBy, settleMs, summaryOf } from '../../harness/db-cluster.ts';
 import { queryServer } from '../../harness/db-servers.ts';
 import { printFigure } from '../../harness/figure.ts';
 import { startWriting } from '../../harness/file-ledger.ts';
@@ -107,8 +107,11 @@ describe('disks and restored machines', () => {
     const restore = `cd / && find srv/mysql -mindepth 1 -delete; rm -rf ${folders.join(' ')}; tar -xpf /srv/night.tar`;
     await primary.exec(['sh', '-c', restore]);
     await primary.exec(['systemctl', 'start', 'muster']);
+    await riskOn(b1, 'primary-outdated');
+    const { servers } = await serversSeenBy(b1);
+    expect(servers.find((one) => one.name === primary.name)?.server.serves).toBe('outdated');
     await untilMoved(primary);
-    await stage.waitUntilReady();
+    expect((await stage.waitUntilReady()).name).not.toBe(primary.name);
     await stage.expectNothingLost(report);
   });
 });
