@@ -34,6 +34,8 @@ import {
 import { clear } from './down.ts';
 
 const shop = { address: vip, host: sampleHost, entriesPerSecond: 10, uploadsPerSecond: 1 };
+/** The first page of the shop needs a session and reads the database. Its visitors wait for it, as browsers do. */
+const pageVisit = { everyMs: 100, timeoutMs: 10_000, headers: { host: sampleHost } };
 /** The time limit for machines to boot, to start their services, and to copy what they have missed. */
 const deadlineMs = 300_000;
 const betweenVisitsMs = 100;
@@ -93,7 +95,11 @@ class Demo {
   /** The pauses include the return of the machine. */
   async #pull(lab: Lab, plug: Plug): Promise<void> {
     const machine = await victimOf(lab, plug);
-    const [ledger, probe, visits] = [startLedger(shop), openProbe(`http://${vip}/`), this.#keepVisiting()];
+    const [ledger, probe, visits] = [
+      startLedger(shop),
+      openProbe(`http://${vip}/`, pageVisit),
+      this.#keepVisiting(),
+    ];
     this.#ledgers.push(ledger);
     await pause(plug.waitMs);
     this.#print(`${machine.name} loses power (${plug.victim}).`);
