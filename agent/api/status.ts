@@ -11,7 +11,7 @@ import { describeFaults } from '../../roles/node/describe-faults.ts';
 import { hasMemberState } from '../../roles/node/member.ts';
 import type { AgentHandle } from './agent-handle.ts';
 import { risksOf } from './risks/all.ts';
-import { stoppedApplications } from './risks/applications.ts';
+import { errorRisk, stoppedApplications } from './risks/applications.ts';
 import { verdictOf } from './verdict.ts';
 
 export interface StatusParts {
@@ -36,6 +36,7 @@ export function statusReport(view: View, { version, decisions, now, lost }: Stat
       stopped: stoppedApplications(view),
       blocked: blockedNodes(view),
       faults: describeFaults(pageFaults(view)),
+      hasErrors: errorRisk(view).length > 0,
       duplicate: view.duplicate,
     }),
     risks: risksOf(view, decisions, now, lost),

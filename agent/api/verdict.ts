@@ -20,6 +20,8 @@ interface Found {
   readonly blocked: readonly BlockedNode[];
   /** What other nodes found when they requested the test page. */
   readonly faults: readonly DescribedFault[];
+  /** Whether many visitors get errors. */
+  readonly hasErrors: boolean;
   /** See `View`. */
   readonly duplicate: string | undefined;
 }
@@ -29,11 +31,12 @@ interface Found {
  * - `critical`: no balancer or no web server is ready on any node, so users get no pages. Or no ready web server can
  *   run one of the applications. An agent that has just started does not know this yet.
  * - `degraded`: a role is not ready, a node is not alive, or other nodes cannot connect to it or do not get its pages.
- * - `ok`: everything else. Risks never change the verdict.
+ *   Or many visitors get errors.
+ * - `ok`: everything else.
  */
 export function verdictOf(
   nodes: readonly NodeStatus[],
-  { stopped, blocked, faults, duplicate }: Found,
+  { stopped, blocked, faults, hasErrors, duplicate }: Found,
 ): StatusReport['verdict'] {
   if (duplicate !== undefined) return duplicateIdentity(duplicate);
   if (nodes.some(({ self, verdict }) => self && verdict === 'left')) return removed;
@@ -46,6 +49,7 @@ export function verdictOf(
     ...nodeProblems(members),
     ...faults.map(({ problem }) => problem),
     ...blocked.map(closedPorts),
+    ...(hasErrors ? ['many requests get an error'] : []),
   ];
   if (missing.length > 0 && !members.some(isUnknown)) {
     const cause = problems.length === 0 ? '' : `: ${listed(problems)}`;

@@ -17,9 +17,10 @@ export function awaitServing(
   return awaitStatus(parts, { quietMs, version, after, good: isReady }, notServing);
 }
 
-/** The cluster serves and can write decisions. etcd is the last service to start. */
-function isReady(status: StatusReport): boolean {
-  return status.verdict.level === 'ok' && status.decisions.writable;
+/** The cluster serves and can write decisions. etcd is the last service to start. Errors of applications do not count. */
+function isReady({ verdict, nodes, decisions }: StatusReport): boolean {
+  const areReady = nodes.every(({ roles }) => roles.every(({ state }) => state === 'ready'));
+  return (verdict.level === 'ok' || (verdict.level === 'degraded' && areReady)) && decisions.writable;
 }
 
 function notServing({ nodes, verdict }: StatusReport, seconds: number): MusterError {

@@ -16,15 +16,22 @@ const percentSteps = [5, 20, 50, 90];
 /** On a site with few visitors, a crawler that finds one broken page would be enough otherwise. */
 const leastErrors = 20;
 
+/** The errors of a failover fall into two intervals at most. */
+const intervalsInRow = 3;
+
 /**
- * What a balancer publishes about the figures of its last hour. Errors count only if most intervals have some: a failover
- * causes many, but they end by themselves.
+ * What a balancer publishes about the figures of its last hour. Errors count only if the last intervals, or most of them, have
+ * some: a failover causes many, but they end by themselves.
  */
 export function errorDetails(series: HistoryReport['series']): Details {
   const counts = (name: string): readonly number[] =>
     (series[name] ?? []).slice(-intervals).map((perSecond) => (perSecond ?? 0) * stepSeconds);
   const total = (name: string): number => counts(name).reduce((sum, count) => sum + count, 0);
-  const isLasting = counts('errorsPerSecond').filter((count) => count > 0).length > intervals / 2;
+  const withErrors = (last: number): number =>
+    counts('errorsPerSecond')
+      .slice(-last)
+      .filter((count) => count > 0).length;
+  const isLasting = withErrors(intervalsInRow) === intervalsInRow || withErrors(intervals) > intervals / 2;
   const errors = total('errorsPerSecond');
   const percent = percentSteps.findLast((step) => 100 * errors >= step * total('requestsPerSecond'));
   return isLasting && errors >= leastErrors && percent !== undefined

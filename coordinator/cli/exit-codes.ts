@@ -6,7 +6,10 @@ export const exitCodes = {
   ok: { code: 0, meaning: 'success' },
   failure: { code: 1, meaning: 'the command failed' },
   usage: { code: 2, meaning: 'the command line or a value is not valid; nothing was changed' },
-  degraded: { code: 3, meaning: 'the cluster is degraded: a node or a role is not ready' },
+  degraded: {
+    code: 3,
+    meaning: 'the cluster is degraded: a node or a role is not ready, or many requests fail',
+  },
   critical: { code: 4, meaning: 'the cluster is critical: it does not serve pages' },
   unreachable: { code: 5, meaning: 'the agent or the store of decisions does not answer' },
   changes: { code: 10, meaning: 'the plan has steps' },

@@ -8,6 +8,8 @@ export interface Examination {
   readonly services: readonly {
     readonly service: Pick<ServiceSpec, 'label' | 'startedBy'>;
     readonly state: ServiceState;
+    /** The last lines of its log, if it does not run. */
+    readonly log?: readonly string[];
   }[];
   /**
    * The details that the web role reports in the facts of this node. Undefined if the node does not have the role.

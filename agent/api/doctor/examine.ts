@@ -19,6 +19,9 @@ export interface ExamineParts extends DiskParts, TablesParts {
   readonly certificatePath: string;
 }
 
+/** A start of MariaDB writes about 30 lines. */
+const logLines = 40;
+
 const hourMs = 3_600_000;
 
 /** timedatectl answers at once. If it does not, systemd is not running. */
@@ -27,7 +30,14 @@ const timedatectlTimeoutMs = 2_000;
 /** Reads from the machine everything that `muster doctor` checks. */
 export async function examine(parts: ExamineParts): Promise<Examination> {
   const services = await Promise.all(
-    parts.ownServices().map(async (service) => ({ service, state: await parts.services.state(service) })),
+    parts.ownServices().map(async (service) => {
+      const state = await parts.services.state(service);
+      return {
+        service,
+        state,
+        log: state.active === 'active' ? [] : await parts.services.log(service, logLines),
+      };
+    }),
   );
   return {
     hardware: parts.facts().hardware,

@@ -4,7 +4,11 @@ import type { Examination } from './examination.ts';
 import { fine } from './finding.ts';
 
 /** Checks a service that must run on this node. */
-export function service({ service: { label, startedBy }, state }: Examination['services'][number]): Finding {
+export function service({
+  service: { label, startedBy },
+  state,
+  log = [],
+}: Examination['services'][number]): Finding {
   const id = `service-${state.unit.replace(/\.service$/, '')}`;
   if (state.masked === true) {
     const evidence = `${label} is masked, so it cannot start`;
@@ -15,7 +19,7 @@ export function service({ service: { label, startedBy }, state }: Examination['s
   }
   if (state.active !== 'active') {
     const ended = state.ended === undefined ? '' : ` (${state.ended})`;
-    const evidence = `${label} does not run: ${state.active}${ended}`;
+    const evidence = `${label} does not run: ${state.active}${ended}${causeIn(log)}`;
     return { id, level: 'failure', evidence, next: `muster events; journalctl -u ${state.unit} -n 50` };
   }
   if (!state.enabled && startedBy !== 'agent') {
@@ -23,6 +27,16 @@ export function service({ service: { label, startedBy }, state }: Examination['s
     return { id, level: 'warning', evidence, next: 'muster plan' };
   }
   return fine(id, `${label} runs`);
+}
+
+/** Lines of systemd, and the last words of a server, say that it has ended, but not why. */
+const withoutCause = /\.service|^Failed to start|Aborting/;
+const longestCause = 200;
+
+/** The last line of a log that names an error, as the end of a sentence. Empty if there is none. */
+function causeIn(log: readonly string[]): string {
+  const line = log.findLast((one) => /error|alert|emerg|fatal/i.test(one) && !withoutCause.test(one));
+  return line === undefined ? '' : `; its log says: ${line.slice(0, longestCause)}`;
 }
 
 /** Whether this node reaches the databases. The check uses the same endpoint as the applications. */

@@ -16,10 +16,15 @@ export function endpointRisks(view: View): Risk[] {
     ...risk('no-reads', reporting('web', 'reads', 'down'), (names) => {
       return `Database reads fail on ${names}: no database server answers there.`;
     }),
-    ...risk('replica-behind', reporting('db', 'lag', 'behind'), (names) => {
+    ...risk('replica-behind', reporting('db', 'lag', 'behind').filter(isNotFailing), (names) => {
       return `Replication is delayed on ${names}: reads go to other nodes until it has caught up.`;
     }),
   ];
+}
+
+/** The delay of a server that has failed is not known. The verdict names this server. */
+function isNotFailing({ facts }: NodeView): boolean {
+  return facts?.health.db?.state !== 'failing';
 }
 
 function risk(code: string, nodes: readonly NodeView[], sentence: (names: string) => string): Risk[] {

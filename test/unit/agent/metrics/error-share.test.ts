@@ -12,6 +12,12 @@ it.each([
   { what: 'a page that always fails', requests: 100, errors: times(10, 6), said: 'At least 5 %' },
   { what: 'a broken site', requests: 2, errors: times(10, 2), said: 'At least 90 %' },
   { what: 'a failover', requests: 100, errors: [...times(8, 0), 100, 100], said: undefined },
+  {
+    what: 'a site that broke 70 s ago',
+    requests: 10,
+    errors: [...times(7, 0), 4, 10, 10],
+    said: 'At least 20 %',
+  },
   { what: 'a site without visitors', requests: 0.03, errors: times(10, 0.03), said: undefined },
   {
     what: 'errors that have ended',

@@ -68,6 +68,19 @@ test('the advice never contains a name with which an application could run a com
   expect(findings.find(({ id }) => id === 'primary-keys')?.next).toMatch(/^ALTER TABLE DATABASE.TABLE ADD/);
 });
 
+test('a service that does not run is reported with the cause from its log', () => {
+  const log = [
+    "0 [ERROR] /usr/sbin/mariadbd: unknown variable 'innodb_buffer_pool_instancez=4'",
+    '0 [ERROR] Aborting',
+    'mariadb.service: Failed with result error.',
+  ];
+  const services = [{ service: { label: 'MariaDB' }, state: { ...state, active: 'failed' }, log }] as const;
+  const { findings } = doctorReport({ ...healthy, services }, []);
+  expect(findings.find(({ level }) => level === 'failure')?.evidence).toMatch(
+    /its log says: .*instancez=4'$/,
+  );
+});
+
 test('a service that only the agent starts may be disabled', () => {
   const keepalived = {
     service: { label: 'keepalived', startedBy: 'agent' },

@@ -58,6 +58,14 @@ describe('the risks for access to the databases', () => {
       risks: [risk('replica-behind', /b2/, 'b2')],
     },
     {
+      what: 'a server has failed, so its delay is not known',
+      view: viewOf(
+        web(1, up),
+        db(2, 'behind', { health: { db: { state: 'failing', reason: 'MariaDB has failed' } } }),
+      ),
+      risks: [],
+    },
+    {
       what: 'a suspect node reports a problem',
       view: viewOf(web(1, up), web(2, down, { verdict: 'suspect' })),
       risks: [risk('no-writes', /b2/, 'b2')],
