@@ -40,7 +40,8 @@ export async function bodyOf<Value>(c: Context, schema: z.ZodType<Value>): Promi
   return parse(schema, parseJson(await c.req.text()));
 }
 
-const ChangeQuery = z.strictObject({ 'dry-run': z.int().min(0).max(1).default(0) });
+/** The query of a request that changes something. */
+export const ChangeQuery = z.strictObject({ 'dry-run': z.int().min(0).max(1).default(0) });
 
 /** Whether the client asks only for the effects of a change, without making it. */
 export function isDryRun(c: Context): boolean {

@@ -1,4 +1,4 @@
-import { backupNode, isCopyDue, pauseAfter } from '../../coordinator/decide/backups.ts';
+import { backupNode, isCopyDue, isNightlyDue, pauseAfter } from '../../coordinator/decide/backups.ts';
 import {
   type BackupKeyReport,
   type BackupRequest,
@@ -84,7 +84,7 @@ export class Backups {
   /** Why the copies of the logs or of all data fail now. */
   readonly #troubles = new Map<Part, string>();
   #copies: readonly Copy[] = [];
-  /** The target that was opened. Undefined while another node makes the backups. */
+  /** The target that was opened. Undefined after a failure, and while another node makes the backups. */
   #opened: string | undefined;
   /** After repeated failures, the next copy of all data waits. */
   #pausedUntilMs = 0;
@@ -190,7 +190,7 @@ export class Backups {
     const repository = await this.#repository(view);
     const now = clock.now();
     // The check takes much of a machine's time, so it waits for the night.
-    const isNightly = this.#copies.length > 0 && isCopyDue(this.#copies, new Date(0), now);
+    const isNightly = isNightlyDue(this.#copies, now);
     if (isCopyDue(this.#copies, (await oldestLog()) ?? now, now)) {
       await this.#copyAll(repository, view);
       if (isNightly && (await this.#mayVerify())) await this.#verify(repository);
@@ -321,6 +321,8 @@ export class Backups {
 
   async #failed(part: Part, error: unknown): Promise<void> {
     if (this.#parts.signal.aborted) return;
+    // The repository may be gone, for example with the common files. It is then created again.
+    this.#opened = undefined;
     const failures = (this.#failures.get(part) ?? 0) + 1;
     this.#failures.set(part, failures);
     // A server that restarts, or a mount that is not ready yet, is no problem. The copy is repeated within a minute.

@@ -76,7 +76,7 @@ export interface Client
   /** Null removes the node from its failure domain. */
   setDomain(node: string, domain: DomainChange['domain']): Promise<ChangeReport>;
   /** One step of a removal. Repeat it until `removed` is true. */
-  removeNode(node: string, dryRun?: boolean): Promise<RemovalReport>;
+  removeNode(node: string, dryRun?: boolean, loseFiles?: boolean): Promise<RemovalReport>;
   wishRole(
     node: string,
     role: PlaceableRole,
@@ -163,7 +163,10 @@ export function createClient({ socketPath, signal, headers: always = {} }: Clien
         method: 'PUT',
         body: { domain } satisfies DomainChange,
       }),
-    removeNode: (node, dryRun) => ask(RemovalReport, `${pathOf(node)}${dry(dryRun)}`, { method: 'DELETE' }),
+    removeNode: (node, dryRun, loseFiles) => {
+      const query = loseFiles === true ? `?lose-files=1&dry-run=${dryRun === true ? 1 : 0}` : dry(dryRun);
+      return ask(RemovalReport, `${pathOf(node)}${query}`, { method: 'DELETE' });
+    },
     wishRole: (node, role, wish, dryRun) =>
       ask(ChangeReport, `${pathOf(node)}/roles/${role}${dry(dryRun)}`, {
         method: 'PUT',

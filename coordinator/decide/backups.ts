@@ -43,11 +43,16 @@ export function isCopyDue(copies: readonly Copy[], logsSince: Date, now: Date): 
   if (last === undefined) return true;
   const at = new Date(last.at);
   // As on a new replica. Until the copy, no later write could be restored. Logs from the future come from a wrong clock.
-  if (logsSince > at && logsSince < now) return true;
+  return (logsSince > at && logsSince < now) || isNightlyDue(copies, now);
+}
+
+/** Whether the last copy of all data is from before the last night. False if there is none. */
+export function isNightlyDue(copies: readonly Copy[], now: Date): boolean {
+  const last = newest(copies, 'databases');
   const night = new Date(now);
   night.setHours(nightHour, 0, 0, 0);
   if (night > now) night.setDate(night.getDate() - 1);
-  return at < night;
+  return last !== undefined && new Date(last.at) < night;
 }
 
 const [shortestPauseMs, longestPauseMs] = [60_000, 15 * 60_000];

@@ -18,9 +18,10 @@ export type Removal =
 /**
  * Checks `node rm NODE`. A node that is gone can be removed at once. A node that is present first gives up its roles.
  * Throws `not-allowed` for the only node, for the only voter while there are other nodes, for the primary of the
- * database, and for a node that has the only copy of common files. Each error says what to do.
+ * database, and for a node that has the only copy of common files. Each error says what to do. `loseFiles`: the operator
+ * accepts the loss of that copy, because the disk of the node is lost.
  */
-export function removalOf(view: View, node: NodeView): Removal {
+export function removalOf(view: View, node: NodeView, loseFiles = false): Removal {
   const { id, name } = node.record;
   const others = present(view).filter(({ record }) => record.id !== id);
   if (node.record.witness !== true && others.every(({ record }) => record.witness === true))
@@ -29,7 +30,7 @@ export function removalOf(view: View, node: NodeView): Removal {
   const votes = voters.some(({ record }) => record.id === id);
   if (votes && voters.length === 1) throw onlyVoter(name, others);
   if (view.database?.primary === id) throw primaryStays(node);
-  if (hasOnlyCopy(view, id)) throw onlyCopyStays(node);
+  if (hasOnlyCopy(view, id) && !(loseFiles && canBeginAgain(view, node))) throw onlyCopyStays(view, node);
   if (!isReachable(node)) return { ready: true };
   if (node.verdict === 'unmanaged') throw unmanaged(name);
   const silent = voters.filter((voter) => !isReachable(voter));
@@ -70,7 +71,8 @@ export function consequenceOf(view: View, node: NodeView): string {
   });
   const names = others.map(({ record }) => record.name).join(', ');
   const effect = losses.length === 0 ? 'it has no roles' : losses.join(', ');
-  return `${name} is removed permanently: ${effect}; remaining nodes: ${names}`;
+  const files = hasOnlyCopy(view, id) ? 'all common files are lost, and the backups among them; ' : '';
+  return `${name} is removed permanently: ${files}${effect}; remaining nodes: ${names}`;
 }
 
 function onlyNode(name: string): MusterError {
@@ -98,17 +100,25 @@ function hasOnlyCopy({ storage, nodes }: View, id: NodeId): boolean {
   return !nodes.some((node) => others.has(node.record.id) && isReachable(node));
 }
 
+/** Whether muster can replace the files of this node by an empty volume: see `keepStorage`. */
+function canBeginAgain({ storage }: View, node: NodeView): boolean {
+  return !isReachable(node) && storage?.driver === 'gluster' && storage.bricks.length === 1;
+}
+
 /**
  * A machine that is gone can come back with its disk and the files. Only its record in the cluster leads to these
  * files.
  */
-function onlyCopyStays(node: NodeView): MusterError {
+function onlyCopyStays(view: View, node: NodeView): MusterError {
   const { name } = node.record;
+  const lost = canBeginAgain(view, node)
+    ? `muster node rm ${name} --lose-files`
+    : 'muster docs operations, section "Replace a dead machine"';
   return new MusterError('not-allowed', {
     what: `${name} was not removed: it has the only copy of common files`,
     why: `no other node that answers has the files in ${filesPath}`,
     next: !isReachable(node)
-      ? `switch ${name} on, or start another machine from its disk: that machine is then ${name}; if the disk is lost: muster docs operations, section "Replace a dead machine"`
+      ? `switch ${name} on, or start another machine from its disk: that machine is then ${name}; if the disk is lost: ${lost}`
       : `join machines until three nodes have storage, and wait until muster has copied the files; then muster node rm ${name}`,
   });
 }

@@ -25,6 +25,7 @@ interface Wanted {
  * - From the second node on, the same folder becomes a volume. No file has to be moved.
  * - If the operator wants NFS and the kernels support it, the node serves the folder to the others.
  * - When three nodes can hold a copy, the volume has three copies.
+ * - If the node with the only copy is removed, another node begins an empty volume.
  * - The operator can also choose a place outside the cluster. A volume or NFS ends only after `muster storage move`.
  * There is one change at a time. The next one starts when the previous one is complete.
  */
@@ -62,6 +63,7 @@ function next(view: View, now: StorageDecision, snapshot: Snapshot): Wanted | un
   if (now.covered === true) return isMoving ? undefined : external(view);
   if (isMoving) return covered(now);
   if (now.driver === 'nfs') return shared(view, now);
+  if (isGivenUp(view, now)) return begunAgain(view);
   const bricks = bricksAfter(view, now, forbidden(snapshot));
   const keeper = keeperOf(view, now);
   if (keeper === undefined) return undefined;
@@ -71,6 +73,24 @@ function next(view: View, now: StorageDecision, snapshot: Snapshot): Wanted | un
   }
   const sentence = `${keeper.record.name} now manages the volume of the common files`;
   return { id: 'storage.keeper-changed', decision, sentence };
+}
+
+/** Only `muster node rm --lose-files` removes the node with the only copy. */
+function isGivenUp({ nodes }: View, { bricks }: StorageDecision): boolean {
+  return (
+    bricks.length === 1 && !nodes.some(({ record, verdict }) => record.id === bricks[0] && verdict !== 'left')
+  );
+}
+
+function begunAgain(view: View): Wanted | undefined {
+  const node = carriersOf(view, 'storage').find((one) => isThere(one) && whyNoVolume(one) === undefined);
+  if (node === undefined) return undefined;
+  const { id, name } = node.record;
+  return {
+    id: 'storage.begun-again',
+    decision: { driver: 'gluster', keeper: id, bricks: [id] },
+    sentence: `the only copy of the common files was given up; ${name} begins an empty volume`,
+  };
 }
 
 function external(view: View): Wanted | undefined {

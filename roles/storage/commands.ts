@@ -3,7 +3,7 @@ import { paths } from '../model/paths.ts';
 import type { CommandStep } from '../model/step.ts';
 import { brickOf, copies, filesPath, volumeName } from '../model/storage.ts';
 import { nameOf, type View } from '../model/view.ts';
-import { adoptPath, ownBrick, searchedPath } from './observed.ts';
+import { adoptPath, glusterdFolder, ownBrick, searchedPath } from './observed.ts';
 
 /** A command for the whole volume waits for every node of the pool. gluster itself gives up after two minutes. */
 const volumeTimeoutMs = 130_000;
@@ -155,6 +155,20 @@ export const endVolume = (why: string): CommandStep[] =>
       '--oknodo',
       ...which,
     ),
+  );
+
+/** `gluster volume delete` needs all servers of the pool. This deletes only descriptions, and no file of the volume. */
+export const forgetVolume = (): CommandStep =>
+  command(
+    'volume-forgotten',
+    'delete the description of the former volume and of its pool',
+    'the node with its only copy was removed',
+    shortTimeoutMs,
+    'rm',
+    '--recursive',
+    '--force',
+    `${glusterdFolder}/peers`,
+    `${glusterdFolder}/vols/${volumeName}`,
   );
 
 /** Constant arguments of a command. */

@@ -16,13 +16,15 @@ import { DomainChange } from '../../../coordinator/protocol/placement.ts';
 import { devicesIn } from '../../../roles/model/devices.ts';
 import { diskOf } from '../../../roles/model/disk-report.ts';
 import type { NodeView } from '../../../roles/model/view.ts';
-import { bodyOf, isDryRun, jsonBody } from '../body.ts';
-import { parse } from '../parse.ts';
+import { bodyOf, ChangeQuery, isDryRun, jsonBody } from '../body.ts';
+import { parse, queryOf } from '../parse.ts';
 import type { App, AppParts } from '../router-parts.ts';
 import { decide } from '../run-on-voter.ts';
 import { nodeStatus } from '../status.ts';
 import { whyReport } from '../why.ts';
 import { viewOf } from './view.ts';
+
+const RemovalQuery = ChangeQuery.extend({ 'lose-files': z.int().min(0).max(1).default(0) });
 
 const Named = z.strictObject({
   node: z.string().regex(/^[a-z0-9-]{1,63}$/, 'must be the id or the name of a node'),
@@ -71,7 +73,8 @@ export function nodeRoutes(app: App, { handle }: Pick<AppParts, 'handle'>): void
   });
 
   app.delete('/v1/nodes/:node', (c) => {
-    const target = { node: namedIn(c), dryRun: isDryRun(c) };
+    const query = parse(RemovalQuery, queryOf(c.req.queries()));
+    const target = { node: namedIn(c), dryRun: query['dry-run'] === 1, loseFiles: query['lose-files'] === 1 };
     return decide(c, handle, async (decider): Promise<RemovalReport> => {
       return { schemaVersion, ...(await decider.remove(target)) };
     });

@@ -20,10 +20,13 @@ import type { ApplicationDecider } from './app-decider.ts';
  * An operator's command for one node, given by name or id. With `dryRun` the command only reports its effects and
  * changes nothing.
  */
-export interface NodeCommand {
+interface NodeCommand {
   readonly node: string;
   readonly dryRun: boolean;
 }
+
+/** `loseFiles`: see `removalOf`. */
+export type RemovalCommand = NodeCommand & { readonly loseFiles?: boolean };
 
 /** A new token. Its text is available only now. */
 interface CreatedToken {
@@ -60,7 +63,7 @@ export interface Decider {
   /** Purges the cache. The purge is complete when all balancers know `version`. */
   purge(purge: PurgeRequest): Promise<{ readonly sentence: string; readonly version: number }>;
   /** One turn of a removal. If `removed` is false, the removal continues, and the sentence says what it waits for. */
-  remove(word: NodeCommand): Promise<{ readonly removed: boolean; readonly sentence: string }>;
+  remove(word: RemovalCommand): Promise<{ readonly removed: boolean; readonly sentence: string }>;
   /** Returns a sentence about the decision. The primary carries it out. Throws `not-allowed`, `not-found`. */
   createDatabase(name: DatabaseName): Promise<string>;
   rotatePassword(name: DatabaseName): Promise<string>;

@@ -6,7 +6,7 @@ import type { Snapshot, Transaction } from '../../../roles/model/ports.ts';
 import type { Authority } from '../../identity/admit.ts';
 import { removeNode } from '../../identity/remove.ts';
 import { commitAnswer, type OperatorParts, requireView } from './commit-change.ts';
-import type { NodeCommand } from './decider.ts';
+import type { RemovalCommand } from './decider.ts';
 
 export interface RemoveParts extends OperatorParts {
   readonly authority: () => Promise<Authority>;
@@ -24,7 +24,7 @@ interface Turn {
  */
 export async function removeInTurns(
   parts: RemoveParts,
-  { node: wanted, dryRun }: NodeCommand,
+  { node: wanted, dryRun, loseFiles }: RemovalCommand,
 ): Promise<Turn> {
   const { command, clock } = parts;
   await parts.source.refresh();
@@ -32,7 +32,7 @@ export async function removeInTurns(
   if (earlier !== undefined) return earlier as CommandAnswer & Turn;
   const view = requireView(parts);
   const node = nodeNamed(view, wanted);
-  const removal = removalOf(view, node);
+  const removal = removalOf(view, node, loseFiles);
   if (dryRun) return { removed: false, sentence: consequenceOf(view, node) };
   if (!removal.ready) {
     if (!isBeingRemoved(parts.source.snapshot(), node.record.id)) {

@@ -104,6 +104,7 @@ function removalVerb(node: Command, context: Context, exit: Exit): void {
   })
     .argument('<NODE>', 'the name or the id of a node')
     .option('--dry-run', 'only show the effect')
+    .option('--lose-files', 'also if its lost disk had the only copy of the common files')
     .option('-y, --yes', 'do not ask for the name')
     .option('--json', 'print the last answer as JSON')
     .action(async (wanted: string, { yes = false, ...options }: Partial<RemovalOptions>) => {

@@ -1,6 +1,5 @@
 import { asMusterError, type MusterError } from '../../../roles/model/errors.ts';
 import { type RemovalReport, schemaVersion } from '../../protocol/cluster.ts';
-import type { Client } from '../client.ts';
 import type { Context } from '../context.ts';
 import { renderSentence } from '../render/answer.ts';
 
@@ -9,6 +8,9 @@ const stepEveryMs = 1_000;
 
 /** About half a minute. A store that lost a voter, or an agent that restarts, is back long before. */
 const mostFailedSteps = 30;
+
+/** Sends the request to remove the node. */
+type Request = () => Promise<RemovalReport>;
 
 interface Step {
   readonly report: RemovalReport;
@@ -19,7 +21,7 @@ interface Step {
 /** Repeats the request until the node is removed, and shows each new sentence. Undefined if interrupted. */
 export async function removeInSteps(
   context: Context,
-  client: Client,
+  request: Request,
   node: string,
 ): Promise<RemovalReport | undefined> {
   const onAbort = (): void => {
@@ -27,17 +29,17 @@ export async function removeInSteps(
   };
   context.signal.addEventListener('abort', onAbort, { once: true });
   try {
-    return await repeat(context, client, node);
+    return await repeat(context, request, node);
   } finally {
     context.signal.removeEventListener('abort', onAbort);
   }
 }
 
-async function repeat(context: Context, client: Client, node: string): Promise<RemovalReport | undefined> {
+async function repeat(context: Context, request: Request, node: string): Promise<RemovalReport | undefined> {
   let last = '';
   let failed = 0;
   while (!context.signal.aborted) {
-    const { report, error } = await step(client, node, last !== '');
+    const { report, error } = await step(request, node, last !== '');
     if (report.removed) return report;
     failed = error === undefined ? 0 : failed + 1;
     if (error !== undefined && failed >= mostFailedSteps) throw error;
@@ -52,9 +54,9 @@ async function repeat(context: Context, client: Client, node: string): Promise<R
  * Runs one step. Temporary errors do not end the removal: it may remove the store's own voter or leader.
  * `hasBegun`: whether there was a step before. It may have removed the node, although its answer was lost.
  */
-async function step(client: Client, node: string, hasBegun: boolean): Promise<Step> {
+async function step(request: Request, node: string, hasBegun: boolean): Promise<Step> {
   try {
-    return { report: await client.removeNode(node) };
+    return { report: await request() };
   } catch (thrown) {
     const error = asMusterError(thrown);
     if (hasBegun && error.code === 'not-found') {

@@ -69,13 +69,14 @@ async function awaitOwnMove(context: Context, node: string, address: string): Pr
 }
 
 export interface RemovalOptions extends AsData, Consent {
+  readonly loseFiles?: boolean;
   readonly dryRun?: boolean;
 }
 
 /** `muster node rm NODE`: shows the effect first, then repeats the removal step until the node is gone. */
 export async function nodeRm(context: Context, node: string, options: RemovalOptions): Promise<number> {
   const client = await context.connect();
-  const effect = await client.removeNode(node, true);
+  const effect = await client.removeNode(node, true, options.loseFiles);
   if (options.dryRun === true) {
     answer(context, effect, options, renderSentence);
     return exitCodes.ok.code;
@@ -83,7 +84,7 @@ export async function nodeRm(context: Context, node: string, options: RemovalOpt
   context.err.write(renderSentence(effect));
   const name = options.yes ? node : (await client.node(node)).node.name;
   if (!(await isConfirmed(context, options, { type: name }))) return exitCodes.failure.code;
-  const report = await removeInSteps(context, client, node);
+  const report = await removeInSteps(context, () => client.removeNode(node, false, options.loseFiles), node);
   if (report === undefined) return exitCodes.interrupted.code;
   answer(context, report, options, renderSentence);
   return exitCodes.ok.code;
