@@ -94,12 +94,12 @@ function reasonsIn(status: StatusReport | undefined): readonly string[] {
   return nodes.flatMap(({ id, roles }) => roles.map((one) => `${id} ${one.role} ${one.state} ${one.reason}`));
 }
 
-/** Gets the events after a number and shows them to the operator. */
+/** Gets the events after a number. Shows the operator errors and the roles that get ready, but not each file and command. */
 async function eventsAfter({ ask, talk }: WaitParts, after: number): Promise<EventsReport['events']> {
   const answer = await ask(`/v1/events?after=${after}&limit=${eventsPerPoll}`);
   const events = parsed(EventsReport, answer)?.events ?? [];
-  for (const { role, sentence } of events) {
-    talk.say(`      ${role === undefined ? '' : `${role}: `}${sentence}`);
+  for (const { kind, role, id, sentence } of events) {
+    if (kind === 'error' || id === `${role ?? ''}.ready`) talk.say(`      ${sentence}`);
   }
   return events;
 }

@@ -71,11 +71,15 @@ describe('a node has joined', () => {
     expect(await waiting).toMatchObject({ code: 'not-serving', message: expect.stringContaining('1800 s') });
   });
 
-  it('and its events are shown meanwhile', async () => {
-    const events = [sampleEvent(4, { sentence: 'Apache runs' })];
+  it('and its errors are shown meanwhile, but not its steps', async () => {
+    const events = [
+      sampleEvent(4, { sentence: 'write a file' }),
+      sampleEvent(5, { kind: 'error', sentence: 'Apache failed' }),
+    ];
     machine.agent.answers.set('/v1/events', { schemaVersion: 1, events });
     await outcome(joinedStatus());
-    expect(machine.talk.lines).toContain('      web: Apache runs');
+    expect(machine.talk.lines).toContain('      Apache failed');
+    expect(machine.talk.lines.join()).not.toContain('write a file');
   });
 });
 

@@ -79,13 +79,13 @@ describe('muster init', () => {
     );
   });
 
-  it('shows the events of the agent meanwhile', async () => {
+  it('shows the roles that get ready meanwhile', async () => {
     machine.agent.answers.set('/v1/events', {
       schemaVersion: 1,
-      events: [sampleEvent(1, { sentence: 'Apache runs' })],
+      events: [sampleEvent(1, { id: 'web.ready', sentence: 'web is ready' })],
     });
     await runInit(options, machine);
-    expect(machine.talk.lines).toContain('      web: Apache runs');
+    expect(machine.talk.lines).toContain('      web is ready');
   });
 
   it('fails after two minutes, with the reason', async () => {
