@@ -66,19 +66,25 @@ type BackupSecret = Readonly<Record<string, string>> & { readonly password: stri
 /** The password and the credentials. The password is chosen once and kept as a secret of the cluster. */
 async function secretOf({ files, source }: SecretParts): Promise<BackupSecret> {
   const known = source.known();
-  const fields = known === undefined ? undefined : await openFields(files, known, backupSecret);
+  const fields =
+    known === undefined
+      ? undefined
+      : await openFields(files, known, backupSecret).catch((cause: unknown) => {
+          throw unreadable(cause);
+        });
   return hasPassword(fields) ? fields : changeSecret({ files, source }, {});
 }
 
-/** Sets credentials for the target. */
+/**
+ * Sets credentials for the target. `RESTIC_PASSWORD` replaces a secret that this node cannot open, because the machines that
+ * could are lost. Otherwise it throws `not-allowed`.
+ */
 export async function setCredentials(
   parts: SecretParts,
-  set: Readonly<Record<string, string>>,
+  { RESTIC_PASSWORD: password, ...set }: Readonly<Record<string, string>>,
 ): Promise<string> {
-  await changeSecret(
-    parts,
-    Object.fromEntries(Object.entries(set).map(([name, value]) => [fieldOf(name), value])),
-  );
+  const fields = Object.fromEntries(Object.entries(set).map(([name, value]) => [fieldOf(name), value]));
+  await changeSecret(parts, password === undefined ? fields : { ...fields, password });
   return 'the credentials were stored';
 }
 
@@ -86,7 +92,11 @@ async function changeSecret({ files, source }: SecretParts, change: SecretFields
   const store = source.store();
   if (store === undefined) throw noPassword();
   const snapshot = await store.read(decisionsPrefix);
-  const found = await openFields(files, decode(snapshot), backupSecret);
+  const found = await openFields(files, decode(snapshot), backupSecret).catch((cause: unknown) => {
+    if (hasPassword(change)) return undefined;
+    throw unreadable(cause);
+  });
+  if (hasPassword(found) && hasPassword(change)) throw passwordStays();
   const wanted = { password: randomBytes(24).toString('base64url'), ...found, ...change };
   if (hasPassword(found) && Object.keys(change).length === 0) return found;
   const { committed } = await store.transact(secretChange(snapshot, backupSecret, wanted));
@@ -101,6 +111,23 @@ function hasPassword(fields: SecretFields | undefined): fields is BackupSecret {
 /** The reverse of `fieldOf`. */
 function variableOf(field: string): string {
   return field.toUpperCase().replaceAll('-', '_');
+}
+
+function unreadable(cause: unknown): MusterError {
+  return new MusterError('secret-missing', {
+    what: 'the backups cannot be used now',
+    why: 'only other machines know their password',
+    next: 'wait a minute; if these machines are lost: muster docs operations, section "Most voters are lost"',
+    cause,
+  });
+}
+
+function passwordStays(): MusterError {
+  return new MusterError('not-allowed', {
+    what: 'the password of the backups was not changed',
+    why: 'the cluster knows the present one, and existing backups need it',
+    next: 'muster backup key',
+  });
 }
 
 function noPassword(): MusterError {

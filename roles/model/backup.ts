@@ -31,14 +31,14 @@ export function backupSettingsOf({ settings }: Pick<View, 'settings'>): BackupSe
 /** The folder of the backups in the common files. Applications have their files in another one. */
 export const innerTarget = `${paths.shared}/backups`;
 
-/** The secret with the password of the backups. Only voters can open it, because backups contain the cluster's keys. */
+/** The secret with the password of the backups. Backups contain the cluster's keys, so only the nodes with these keys can open it. */
 export const backupSecret = 'backup';
 
 /** The environment variables with which restic signs in to a target. */
 export const CredentialName = z
   .string()
   .regex(
-    /^(AWS|RESTIC_REST)_[A-Z_]{1,40}$/,
+    /^((AWS|RESTIC_REST)_[A-Z_]{1,40}|RESTIC_PASSWORD)$/,
     'the credentials are like AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or RESTIC_REST_USERNAME',
   );
 

@@ -1,10 +1,14 @@
+import { authoritySecret } from '../../../coordinator/decide/rotate-authority.ts';
 import type { DecisionSet } from '../../../coordinator/store/codec.ts';
 import type { RoleName } from '../../../roles/model/node.ts';
 import { voterRecords } from '../../../roles/node/standing.ts';
 import type { Recipient } from '../sealed.ts';
 
-/** The nodes that a secret is for: the nodes with a role (all have `node`), or `voter` for only those that keep the decisions. */
-type Audience = RoleName | 'voter';
+/**
+ * The nodes that a secret is for: the nodes with a role (all have `node`), or those with the key of the authority. One of these
+ * is no voter. It becomes one if all voters are lost, and must know their secrets then.
+ */
+type Audience = RoleName | 'authority';
 
 /** The audience of a secret by the prefix of its name. */
 const audiences: Readonly<Record<string, Audience>> = {
@@ -14,9 +18,9 @@ const audiences: Readonly<Record<string, Audience>> = {
   // Clients with a deploy key come to the shared address.
   deploys: 'balancer',
   // The ACME account, and keys of certificates that are not issued yet. A new leader may have to continue the orders.
-  'acme-': 'voter',
+  'acme-': 'authority',
   // The password of the backups, which contain the keys of the cluster.
-  backup: 'voter',
+  backup: 'authority',
   // Any node may be the last one that can send an alert.
   alerts: 'node',
   // The key of all sessions (roles/model/session-key.ts).
@@ -34,13 +38,15 @@ export function audienceOf(name: string): Audience | undefined {
  */
 export function holdersOf(
   name: string,
-  known: Pick<DecisionSet, 'nodes' | 'voters' | 'assignments'>,
+  known: Pick<DecisionSet, 'nodes' | 'voters' | 'assignments' | 'secrets'>,
 ): readonly Recipient[] {
   const audience = audienceOf(name);
-  const { nodes, assignments } = known;
+  const { nodes, assignments, secrets } = known;
   const voters = new Set(voterRecords(known).map(({ id }) => id));
   return nodes.flatMap(({ id, admission }) => {
-    const needs = audience === 'node' || (assignments[id]?.roles ?? []).some((role) => role === audience);
+    const hasKey = id in (secrets[authoritySecret] ?? {});
+    const audiencesOfNode = ['node', ...(assignments[id]?.roles ?? []), ...(hasKey ? ['authority'] : [])];
+    const needs = audience !== undefined && audiencesOfNode.includes(audience);
     if (admission === undefined || !(needs || voters.has(id))) return [];
     return [{ nodeId: id, datagramKey: admission.record.datagramKey }];
   });

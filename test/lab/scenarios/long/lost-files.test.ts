@@ -7,6 +7,7 @@ import { clusterOf, joinAll } from '../../harness/join.ts';
 import { examplesFrom } from '../../harness/manual.ts';
 import { muster } from '../../harness/operator.ts';
 import { replacePrimary } from '../../harness/primary.ts';
+import { recover } from '../../harness/recover.ts';
 import { deploySample, sampleHost } from '../../harness/sample.ts';
 import { vip } from '../../harness/visitors.ts';
 
@@ -33,9 +34,7 @@ describe('two machines, and the disk of the first one is lost', () => {
   test('the operator gives the files up; uploads and backups work again, and a new machine joins', async () => {
     const [b1, b2, b3] = [lab.machine('b1'), lab.machine('b2'), lab.machine('b3')];
     await b1.kill();
-    await eventually('b2 recovers', () => muster(b2, 'recover', '--lost', 'b1', '--yes'), {
-      deadlineMs: settleMs,
-    });
+    await recover(b2, [b1], settleMs);
     await replacePrimary(b2, [b1], settleMs);
     await expect(muster(b2, 'node', 'rm', 'b1', '--yes')).rejects.toThrow('muster node rm b1 --lose-files');
     await muster(b2, 'node', 'rm', 'b1', '--yes', '--lose-files');

@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
+import { setCredentials } from '../../../../../agent/backup/repository.ts';
 import { admit } from '../../../../../agent/identity/admit.ts';
 import type { Identity } from '../../../../../agent/identity/node-files.ts';
 import { createIdentity } from '../../../../../agent/identity/node-keys.ts';
@@ -70,6 +71,26 @@ describe('a secret', () => {
   it('is opened by the nodes that need it and by the voters', async () => {
     expect([await open(voter), await open(web)]).toEqual([fields, fields]);
     await expect(open(other)).rejects.toMatchObject({ code: 'secret-missing' });
+  });
+
+  it('of the backups is also opened by the node that can replace the voters', async () => {
+    await cluster.decisions.transact(secretChange(await snapshot(), 'backup', fields));
+    const sealed = decode(await snapshot()).secrets['backup']?.[voter.record.id];
+    const put = { [keyOf('secrets', 'authority')]: JSON.stringify({ [other.record.id]: sealed }) };
+    await cluster.decisions.transact({ conditions: [], put });
+    await keep();
+    expect(await open(other, 'backup')).toEqual(fields);
+    await expect(open(web, 'backup')).rejects.toMatchObject({ code: 'secret-missing' });
+  });
+
+  it('of the backups gets a password from the operator only if this node cannot open it', async () => {
+    await cluster.decisions.transact(secretChange(await snapshot(), 'backup', fields));
+    const source = { known: () => undefined, store: () => cluster.decisions };
+    const enter = ({ files }: Member): Promise<string> =>
+      setCredentials({ files, source }, { RESTIC_PASSWORD: 'saved' });
+    await expect(enter(voter)).rejects.toMatchObject({ code: 'not-allowed' });
+    await enter(other);
+    expect(await open(voter, 'backup')).toEqual({ password: 'saved' });
   });
 
   it('is encrypted in the store', async () => {
