@@ -28,7 +28,7 @@ import {
 import { type HistoryRange, HistoryReport, TrafficReport } from '../protocol/history.ts';
 import type { HttpRequest } from '../protocol/http.ts';
 import { type LogsQuery, logsPath } from '../protocol/logs.ts';
-import { ClusterPlanReport, type DomainChange, WhyReport } from '../protocol/placement.ts';
+import { ClusterPlanReport, type FailureDomainChange, WhyReport } from '../protocol/placement.ts';
 import { RejoinReport, type RejoinRequest } from '../protocol/rejoin.ts';
 import { type SettingsChange, SettingsReport, SettingsSchemaReport } from '../protocol/settings.ts';
 import { type AlertsClient, alertsClient } from './alert/client.ts';
@@ -74,7 +74,7 @@ export interface Client
   /** Moves a node to another address of its machine. */
   setAddress(node: string, address: string): Promise<ChangeReport>;
   /** Null removes the node from its failure domain. */
-  setDomain(node: string, domain: DomainChange['domain']): Promise<ChangeReport>;
+  setDomain(node: string, domain: FailureDomainChange['domain']): Promise<ChangeReport>;
   /** One step of a removal. Repeat it until `removed` is true. */
   removeNode(node: string, dryRun?: boolean, loseFiles?: boolean): Promise<RemovalReport>;
   wishRole(
@@ -161,7 +161,7 @@ export function createClient({ socketPath, signal, headers: always = {} }: Clien
     setDomain: (node, domain) =>
       ask(ChangeReport, `${pathOf(node)}/domain`, {
         method: 'PUT',
-        body: { domain } satisfies DomainChange,
+        body: { domain } satisfies FailureDomainChange,
       }),
     removeNode: (node, dryRun, loseFiles) => {
       const query = loseFiles === true ? `?lose-files=1&dry-run=${dryRun === true ? 1 : 0}` : dry(dryRun);

@@ -46,5 +46,5 @@ export const ClusterPlanReport = z.strictObject({
 export type ClusterPlanReport = z.infer<typeof ClusterPlanReport>;
 
 /** The body of `PUT /v1/nodes/<id or name>/domain`. Null removes the node from its failure domain. */
-export const DomainChange = z.strictObject({ domain: FailureDomain.nullable() });
-export type DomainChange = z.infer<typeof DomainChange>;
+export const FailureDomainChange = z.strictObject({ domain: FailureDomain.nullable() });
+export type FailureDomainChange = z.infer<typeof FailureDomainChange>;

@@ -4,7 +4,7 @@ import type { Settings } from '../../roles/registry.ts';
 
 /**
  * The sections that are stored as decisions of their own, because former versions of muster ignore all settings if they
- * find a section that they do not know. Each is absent until the operator sets one of its keys.
+ * find a section that they do not know.
  */
 const ownSections: readonly (keyof Settings)[] = ['mail', 'alerts', 'metrics', 'logs'];
 

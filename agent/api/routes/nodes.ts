@@ -12,7 +12,7 @@ import {
   RoleChange,
   schemaVersion,
 } from '../../../coordinator/protocol/cluster.ts';
-import { DomainChange } from '../../../coordinator/protocol/placement.ts';
+import { FailureDomainChange } from '../../../coordinator/protocol/placement.ts';
 import { devicesIn } from '../../../roles/model/devices.ts';
 import { diskOf } from '../../../roles/model/disk-report.ts';
 import type { NodeView } from '../../../roles/model/view.ts';
@@ -51,7 +51,7 @@ export function nodeRoutes(app: App, { handle }: Pick<AppParts, 'handle'>): void
 
   app.put('/v1/nodes/:node/domain', ...jsonBody, async (c) => {
     const target = { node: namedIn(c), dryRun: isDryRun(c) };
-    const change = await bodyOf(c, DomainChange);
+    const change = await bodyOf(c, FailureDomainChange);
     return decide(
       c,
       handle,

@@ -9,7 +9,7 @@ import type {
 } from '../../../coordinator/protocol/cluster.ts';
 import type { PrimaryChange } from '../../../coordinator/protocol/databases.ts';
 import type { OperatorChange } from '../../../coordinator/protocol/operators.ts';
-import type { DomainChange } from '../../../coordinator/protocol/placement.ts';
+import type { FailureDomainChange } from '../../../coordinator/protocol/placement.ts';
 import type { SettingsChange, SettingsReport } from '../../../coordinator/protocol/settings.ts';
 import type { DatabaseName } from '../../../roles/model/app-database.ts';
 import type { JoinAnswer, JoinRequest, JoinReview } from '../../identity/join-request.ts';
@@ -52,9 +52,9 @@ export interface CertificateCommands {
 export interface Decider {
   /** Throws `settings-invalid` (nothing was changed) or `settings-changed` (another change came first). */
   changeSettings(change: SettingsChange): Promise<SettingsReport>;
-  /** Returns a sentence about the change, like the next four. Throws `not-found`, `not-allowed`. */
+  /** Returns a sentence about the change, as the commands below it do. Throws `not-found`, `not-allowed`. */
   drain(word: NodeCommand & { readonly drained: boolean }): Promise<string>;
-  setDomain(word: NodeCommand & DomainChange): Promise<string>;
+  setDomain(word: NodeCommand & FailureDomainChange): Promise<string>;
   wish(word: NodeCommand & { readonly role: PlaceableRole } & RoleChange): Promise<string>;
   setOperator(word: { readonly node: string } & OperatorChange): Promise<string>;
   revokeToken(id: string): Promise<string>;

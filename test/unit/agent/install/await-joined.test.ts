@@ -73,7 +73,7 @@ describe('a node has joined', () => {
 
   it('and its errors are shown meanwhile, but not its steps', async () => {
     const events = [
-      sampleEvent(4, { sentence: 'write a file' }),
+      sampleEvent(4, { id: 'web.file-written', sentence: 'write a file' }),
       sampleEvent(5, { kind: 'error', sentence: 'Apache failed' }),
     ];
     machine.agent.answers.set('/v1/events', { schemaVersion: 1, events });
