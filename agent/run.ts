@@ -123,7 +123,8 @@ async function runParts(input: AgentInput): Promise<void> {
     'the releases': () => releases.run((listener) => source.onChange(listener)),
     'the visitors of new releases': () =>
       watchVisits({ ...host, ...parts, lines: visitLines }, (listener) => source.onChange(listener)),
-    'the cron jobs': () => runCron(releaseParts),
+    'the cron jobs': () =>
+      runCron({ ...releaseParts, report: (words) => parts.facts.setWatched('web', words, 'cron') }),
     'the mails of applications': () =>
       sendMails({
         ...host,

@@ -42,6 +42,7 @@ export const alertRules: Readonly<Record<string, Rule>> = {
   'no-acker': { afterSeconds: quarter, byMaintenance: true },
   'replica-behind': { afterSeconds: quarter, byMaintenance: true },
   'many-errors': { afterSeconds: minute },
+  'cron-failed': { afterSeconds: quarter, each: true },
   'files-away': { afterSeconds: minute, byMaintenance: true },
   'storage-silent': { afterSeconds: 2 * minute, byMaintenance: true },
   [healingRisk]: { afterSeconds: hour, byMaintenance: true },

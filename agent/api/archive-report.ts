@@ -1,5 +1,6 @@
 import type { ArchiveReport } from '../../coordinator/protocol/apps.ts';
 import { schemaVersion } from '../../coordinator/protocol/cluster.ts';
+import { releaseOf } from '../../roles/model/application.ts';
 import { hasMark, type Mark } from '../../roles/model/facts.ts';
 import { htaccessMark, htaccessName } from '../../roles/model/htaccess.ts';
 import { mailSettingsOf, setRelay } from '../../roles/model/mail.ts';
@@ -11,7 +12,7 @@ import type { ReceivedArchive } from '../leader/operator/app-decider.ts';
  * The report on an uploaded archive. It leaves out what a node with an older version of muster cannot read: the `.htaccess`
  * files, and the request for a Redis.
  */
-export function archiveReport(received: ReceivedArchive, view: View): ArchiveReport {
+export function archiveReport(received: ReceivedArchive, view: View, name: string): ArchiveReport {
   const { files, application, assumed, top, leftOut, warnings, htaccess, manifest, ...facts } = received;
   const { redis, ...others } = manifest;
   const [noRules, noRedis] = [
@@ -32,12 +33,25 @@ export function archiveReport(received: ReceivedArchive, view: View): ArchiveRep
     leftOut: [...leftOut],
     warnings: [
       ...warnings,
+      ...noLongerWritable(view, name, manifest.writable),
       ...(noRules === undefined ? [] : [ignored(`all ${htaccessName} files are ignored`, noRules)]),
       ...(noRedis === undefined ? [] : [ignored('the application gets no Redis', noRedis)]),
       ...(facts.kind === 'php' && mailSettingsOf(view).relay === null ? [noMail] : []),
     ],
     from: view.self,
   };
+}
+
+function noLongerWritable({ applications }: View, name: string, writable: readonly string[]): string[] {
+  const application = applications?.find((one) => one.name === name);
+  const before = application === undefined ? undefined : releaseOf(application, application.current);
+  const gone = (before?.manifest.writable ?? []).filter(
+    (folder) => !writable.some((kept) => `${folder}/`.startsWith(`${kept}/`)),
+  );
+  if (gone.length === 0) return [];
+  return [
+    `no longer writable: ${gone.join(', ')}; the files there are kept, but this release does not see them`,
+  ];
 }
 
 /** Some operators have a mail server of their own on each machine. */

@@ -65,7 +65,7 @@ export function htaccessWarnings(files: readonly Htaccess[]): readonly string[] 
       ),
       ...(ignored.size === 0 ? [] : [`${name}: muster ignores ${listed([...ignored])}`]),
       ...([...ignored].some((one) => /^php_/i.test(one))
-        ? [`${name}: put its PHP settings into muster.app.yml, under php: ini`]
+        ? [`${name}: its PHP settings work only in muster.app.yml, under php: ini; then delete them here`]
         : []),
     ];
   });

@@ -27,8 +27,12 @@ export async function releaseErrors(
   name: string,
   release: string,
 ): Promise<readonly string[]> {
+  const { why = '' } = view.applications?.find((one) => one.name === name)?.failed ?? {};
   for (const node of carriersOf(view, 'web')) {
-    const lines = (await logOf(parts, view, node, name)).filter(
+    const log = await logOf(parts, view, node, name);
+    const output = failedCommandIn(log, why.startsWith(`${node.record.name}: `) ? why : '');
+    if (output.length > 0) return output.map((line) => `${node.record.name}: ${line}`);
+    const lines = log.filter(
       (line) =>
         (line.startsWith('error: ') && line.includes(`/releases/${release}/`)) ||
         // The HTTP workers of the release: `worker: TIME NAME.r2[123]: TEXT`.
@@ -39,6 +43,22 @@ export async function releaseErrors(
       return [...different.map((line) => `${node.record.name}: ${line}`), ...hintsFor(name, different)];
   }
   return frameworkErrors(parts, name);
+}
+
+/** The first line of each command in its log: see `note` in run-command.ts. */
+const commandHead = /^\S+Z (.*) \(exit \d+\)$/;
+
+/** The last lines of the command that the reason of a failure names, without stack traces. The reason itself is cut off. */
+function failedCommandIn(log: readonly string[], why: string): readonly string[] {
+  const lines = log.flatMap((line) => /^command: (.*)/.exec(line)?.[1] ?? []);
+  const start = lines.findLastIndex((line) => {
+    const command = commandHead.exec(line)?.[1];
+    return command !== undefined && why.includes(`: ${command} ended with exit code`);
+  });
+  const later = start < 0 ? [] : lines.slice(start + 1);
+  const end = later.findIndex((line) => commandHead.test(line));
+  const own = end < 0 ? later : later.slice(0, end);
+  return own.filter((line) => !/^(#\d+ |Stack trace:| +thrown in |$)/.test(line)).slice(-shownLines);
 }
 
 /** An application that moves here still has the database account of its former server. */

@@ -276,7 +276,7 @@ export class Backups {
     }
     await markRestored(moment);
     const view = this.#view();
-    const look = `mariadb --socket=${restoredSocket} ${database}`;
+    const look = `mariadb --default-character-set=utf8mb4 --socket=${restoredSocket} ${database}`;
     return `${database} as of ${reached} is beside the live database${gap}; to look at it, on ${nameOf(view, view.self)}: ${look}`;
   }
 

@@ -218,6 +218,13 @@ export function beginRollback(
       next: `muster app releases ${name}`,
     });
   }
+  if (wanted === undefined && ids.indexOf(release) > ids.indexOf(application.current ?? '')) {
+    throw refused(
+      `${name} was not rolled back`,
+      `it already went back from ${release} to ${application.current ?? ''}`,
+      `muster app releases ${name}; then muster app rollback ${name} RELEASE`,
+    );
+  }
   if (release === application.current) {
     throw refused(
       `${name} already serves ${release}`,

@@ -261,11 +261,12 @@ interface End {
 export function ended(application: Application, next: Next, { why, now, rollout }: End): Step {
   const { name } = application;
   const { release, phase, back, attempt } = next;
-  const { current: _current, former, ...rest } = settled(application);
+  // A failed release must not take the place of an earlier one.
+  const releases = application.releases.filter(({ id }) => back || id !== release);
+  const { current: _current, former, ...rest } = settled({ ...application, releases });
   const switched = phase === 'switch';
   const before = switched ? former : application.current;
   const isServed = switched || (rollout?.nodes.length ?? 0) > 0;
-  const releases = back ? rest.releases : rest.releases.filter(({ id }) => id !== release);
   const at = now.toISOString();
   const kept = isServed ? `switches back to ${before}` : `still serves ${before}`;
   const outcome = before === undefined ? 'has no earlier release to serve' : kept;
@@ -273,7 +274,6 @@ export function ended(application: Application, next: Next, { why, now, rollout 
     id: 'app.release-failed',
     application: {
       ...rest,
-      releases,
       ...(before === undefined ? {} : { current: before }),
       ...(former === undefined || switched ? {} : { former }),
       ...(isServed && before !== undefined
@@ -290,5 +290,5 @@ export function ended(application: Application, next: Next, { why, now, rollout 
 function commandNote(application: Application, { release, phase, back }: Next): string {
   const failed = releaseOf(application, release);
   if (back || phase === 'spread' || failed?.manifest.release === undefined) return '';
-  return `. Its release command may have changed the database; to look at the data from before it: muster db restore ${application.name} --to ${failed.at}`;
+  return `. Its release command may have changed the database, so check the site; root can look at the data from before it: muster db restore ${application.name} --to ${failed.at}`;
 }

@@ -1,6 +1,6 @@
 import { type ApplicationName, type Release, ReleaseId, releaseOf } from './application.ts';
 import { type AccountStage, stageIn } from './application-user.ts';
-import type { Details } from './facts.ts';
+import { type Details, longestDetail } from './facts.ts';
 import { canRun } from './requirements.ts';
 import { applicationFor } from './rollout.ts';
 import { carriersOf, type NodeView, type View } from './view.ts';
@@ -31,8 +31,12 @@ export interface Result {
   readonly why: string;
 }
 
-/** The maximum length of a value in `Details`. */
-const longestValue = 128;
+/** The entry of `facts.details.web` with the applications that have a cron job whose last run has failed. */
+export const failedCronDetail = 'cron-failed';
+
+function shortened(text: string): string {
+  return text.length > longestDetail ? `${text.slice(0, longestDetail - 1)}…` : text;
+}
 
 /** The state of one application as values for `Role.details`. */
 export function applicationDetails(
@@ -47,9 +51,7 @@ export function applicationDetails(
     ...(result === undefined
       ? {}
       : {
-          [`result.${name}`]: `${result.kind} ${String(result.attempt)} ${result.why}`
-            .trim()
-            .slice(0, longestValue),
+          [`result.${name}`]: shortened(`${result.kind} ${String(result.attempt)} ${result.why}`.trim()),
         }),
   };
 }

@@ -10,7 +10,7 @@ import { carriersOf, nameOf, type View } from '../../../roles/model/view.ts';
 import { vipsOf } from '../../../roles/model/vip.ts';
 import { blockedNodes, portsInWords, whereToOpen } from '../../../roles/node/called-ports.ts';
 import { describeFaults } from '../../../roles/node/describe-faults.ts';
-import { applicationRisks, errorRisk, sessionStoreRisks } from './applications.ts';
+import { applicationRisks, cronRisks, errorRisk, sessionStoreRisks } from './applications.ts';
 import { authorityRisks } from './authority.ts';
 import { backupRisks } from './backups.ts';
 import { certificateRisks } from './certificate.ts';
@@ -44,6 +44,7 @@ export function risksOf(
     ...authorityRisks(view, now),
     ...errorRisk(view),
     ...applicationRisks(view),
+    ...cronRisks(view),
     ...sessionStoreRisks(view),
     ...mailRisks(view),
     ...updateRisks(view),

@@ -1,5 +1,6 @@
 import type { Risk } from '../../../coordinator/protocol/cluster.ts';
 import { releaseOf } from '../../../roles/model/application.ts';
+import { failedCronDetail } from '../../../roles/model/application-facts.ts';
 import { isStopped } from '../../../roles/model/closed-hosts.ts';
 import { requirementsOf, unmetOn } from '../../../roles/model/requirements.ts';
 import { failedStore, sessionStoresOf, storeUnit } from '../../../roles/model/session-stores.ts';
@@ -31,6 +32,16 @@ export function errorRisk(view: View): Risk[] {
   if (percent === 0 || applications.some(({ name }) => isStopped(view, name))) return [];
   const sentence = `At least ${String(percent)} % of the requests of the last ${String(errorMinutes)} minutes got an error (status 500 or above).`;
   return [{ code: 'many-errors', sentence, next: 'muster report' }];
+}
+
+/** Names the applications with a cron job whose last run has failed. */
+export function cronRisks({ applications = [], nodes }: View): Risk[] {
+  return applications.flatMap(({ name, runner }): Risk[] => {
+    const node = nodes.find(({ record }) => record.id === runner);
+    if (node?.facts?.details?.web?.[failedCronDetail]?.split(',').includes(name) !== true) return [];
+    const sentence = `The last run of a cron job of ${name} has failed on ${node.record.name}.`;
+    return [{ code: 'cron-failed', sentence, next: `muster logs ${name}` }];
+  });
 }
 
 /** Names the caches on which the memcached of an application has failed. */

@@ -154,7 +154,7 @@ function localRoutes(app: App, { handle }: Pick<AppParts, 'handle'>): void {
     const { sha256 } = parse(z.strictObject({ sha256: Sha256 }), queryOf(c.req.queries()));
     const body = c.req.raw.body;
     if (body === null) throw archiveMissing(name);
-    return c.json(archiveReport(await handle.applications.receive(name, sha256, body), viewOf(handle)));
+    return c.json(archiveReport(await handle.applications.receive(name, sha256, body), viewOf(handle), name));
   });
   app.get('/v1/apps/:app/command', async (c) => {
     return c.json(await handle.applications.command(viewOf(handle), nameIn(c)));

@@ -93,5 +93,5 @@ function correction(name: string, why: string): string {
   // Apache answers like this if the public folder has no start page.
   if (/ answers 40[34](?:\.|$)/.test(why))
     return 'set public or health in muster.app.yml (muster docs applications)';
-  return `correct the error (all lines: muster app logs ${name})`;
+  return `correct the error (all lines: muster logs ${name})`;
 }

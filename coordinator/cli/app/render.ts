@@ -147,7 +147,7 @@ export function renderReleases(releases: ApplicationRow['releases'], now: Date, 
     .map(({ id, state, at, kind, bytes, sha256 }) => [
       id,
       state === 'current' ? paint('green', state) : state,
-      ago(new Date(at), now),
+      `${oneLine(at).slice(0, 19)}Z (${ago(new Date(at), now)})`,
       kind,
       megabytes(bytes),
       sha256.slice(0, 12),

@@ -116,6 +116,7 @@ export async function appLogs(
   { follow = false, lines }: AppLogsOptions,
 ): Promise<number> {
   const client = await context.connect();
+  context.err.write(`These are the logs of this node. For all nodes: muster logs ${name}\n`);
   for await (const line of client.applications.logs(name, lines, follow)) {
     context.out.write(`${harmless(line)}\n`);
   }

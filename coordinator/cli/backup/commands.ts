@@ -9,7 +9,8 @@ const exits = ['ok', 'failure', 'unreachable'] as const;
 export function backupVerbs(program: Command, context: Context, exit: (code: number) => void): void {
   const backup = declareVerb(program, 'backup', {
     summary: 'shows, makes and checks backups',
-    description: 'Shows, makes and checks the backups of the cluster. muster makes one each night.',
+    description:
+      'Shows, makes and checks the backups of the cluster. muster makes one each night. To restore: muster db restore, muster restore, and for uploads: muster docs operations, section "Restore files".',
     examples: ['muster backup ls', 'muster backup now'],
     exits,
   });

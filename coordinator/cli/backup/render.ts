@@ -1,3 +1,4 @@
+import { newest } from '../../decide/backups.ts';
 import type { BackupKeyReport, BackupsReport } from '../../protocol/backups.ts';
 import { table } from '../render/table.ts';
 import { oneLine, type Paint } from '../render/text.ts';
@@ -8,8 +9,8 @@ export function renderBackups(report: BackupsReport, now: Date, paint: Paint): s
   const sentences = backupSentences(report, now, paint);
   const databases = report.trouble === undefined ? backupsIn(report) : [];
   if (databases.length === 0) return `${sentences.join('\n')}\n`;
-  const rows = databases.map(({ id, at }) => [dayAndTime(at), ago(new Date(at), now), id.slice(0, 8)]);
-  const [titles = '', ...lines] = table([{ title: 'BACKUP (UTC)' }, { title: 'AGE' }, { title: 'ID' }], rows);
+  const rows = databases.map(({ at }) => [dayAndTime(at), ago(new Date(at), now)]);
+  const [titles = '', ...lines] = table([{ title: 'BACKUP (UTC)' }, { title: 'AGE' }], rows);
   return `${[...sentences, paint('dim', titles), ...lines].join('\n')}\n`;
 }
 
@@ -20,10 +21,7 @@ export function backupsIn({ copies }: BackupsReport): BackupsReport['copies'] {
 
 /** When the changes of the databases were last copied, in ISO 8601. Undefined if they never were. */
 export function lastChangesAt({ copies }: BackupsReport): string | undefined {
-  return copies
-    .flatMap(({ kind, at }) => (kind === 'log' ? [at] : []))
-    .toSorted()
-    .at(-1);
+  return newest(copies, 'log')?.at;
 }
 
 /** Where the backups are, how old the last changes in them are, the last tasks, and what is wrong. */
@@ -31,7 +29,9 @@ export function backupSentences(report: BackupsReport, now: Date, paint: Paint):
   const { node, target, outside, trouble, task, check } = report;
   const place = outside ? '' : ', which is inside the cluster';
   const head = `${node} makes the backups. They are stored in ${oneLine(target)}${place}.`;
-  const tasks = [check, task?.what === check?.what ? undefined : task].flatMap((one) =>
+  // The table shows a backup that is complete.
+  const isNews = task?.what !== check?.what && !(task?.state === 'done' && task.what === 'the backup');
+  const tasks = [check, isNews ? task : undefined].flatMap((one) =>
     one === undefined
       ? []
       : [
@@ -40,8 +40,12 @@ export function backupSentences(report: BackupsReport, now: Date, paint: Paint):
   );
   if (trouble !== undefined) return [head, ...tasks, `${paint('yellow', '!')} ${oneLine(trouble)}`];
   if (backupsIn(report).length === 0) return [head, ...tasks, 'There is no backup yet.'];
-  const last = lastChangesAt(report);
-  const latest = last === undefined ? [] : [`The last changes were copied ${ago(new Date(last), now)}.`];
+  const copied = (what: string, at: string | undefined): string[] =>
+    at === undefined ? [] : [`The ${what} were last copied ${ago(new Date(at), now)}.`];
+  const latest = [
+    ...copied('changes of the databases', lastChangesAt(report)),
+    ...copied('common files', newest(report.copies, 'files')?.at),
+  ];
   return [head, ...latest, ...tasks];
 }
 

@@ -35,12 +35,17 @@ export function renderTraffic({ requests, pages, errors, crawlers }: Traffic, pa
     key,
   ]);
   const errorColumns = [count, { title: 'FIRST (UTC)' }, { title: 'LAST' }, { title: 'CAUSE' }];
+  const rest = errors.size - causes.length;
+  const more =
+    rest === 0
+      ? []
+      : [`${String(rest)} rarer causes are not shown. For the latest ones: muster report --since 5m`];
   return [
     `The web servers answered ${String(requests)} requests. Answers from the cache are not included.`,
     '',
     ...timed('Slowest pages', 'PAGE', pages, averageMs),
     ...timed('Most requested pages', 'PAGE', pages, byCount),
-    ...part('Errors', causes.length, table(errorColumns, causes)),
+    ...part('Errors', causes.length, [...table(errorColumns, causes), ...more]),
     ...timed('Crawlers', 'NAME', crawlers, byCount),
     '',
   ].join('\n');

@@ -33,7 +33,7 @@ it.each([
 ])(
   '.htaccess files and the request for Redis are part of the release: $isUsed, if $what',
   ({ view, isUsed }) => {
-    const report = archiveReport(received, { ...view, ...withRelay });
+    const report = archiveReport(received, { ...view, ...withRelay }, 'shop');
 
     expect(report.facts.htaccess).toEqual(isUsed ? htaccess : undefined);
     expect(report.facts.manifest.redis).toBe(isUsed ? true : undefined);
@@ -46,7 +46,7 @@ it.each([
   { what: 'static files without a relay', kind: 'static', settings: {}, warnings: 0 },
   { what: 'PHP with a relay', kind: 'php', ...withRelay, warnings: 0 },
 ] as const)('a deploy says that no mail is sent: $warnings, for $what', ({ kind, settings, warnings }) => {
-  const report = archiveReport({ ...received, kind }, { ...viewOf(known), settings });
+  const report = archiveReport({ ...received, kind }, { ...viewOf(known), settings }, 'shop');
 
   expect(report.warnings).toHaveLength(warnings);
 });

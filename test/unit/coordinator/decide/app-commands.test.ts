@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { beginRelease, beginRollback, changeDomains } from '../../../../coordinator/decide/app-commands.ts';
+import { ended } from '../../../../coordinator/decide/app-releases.ts';
 import { keyOf } from '../../../../coordinator/store/keys.ts';
 import type { Application } from '../../../../roles/model/application.ts';
 import type { Snapshot } from '../../../../roles/model/ports.ts';
@@ -133,5 +134,31 @@ describe('the domains of an application', () => {
     { add: Array.from({ length: 20 }, (_, k) => `a${String(k)}.example`), remove: [], code: 'not-allowed' },
   ])('+$add -$remove is refused with $code', ({ add, remove, code }) => {
     expect(() => changeDomains(snapshot, 'shop', { add, remove })).toThrow(expect.objectContaining({ code }));
+  });
+});
+
+describe('the way back to a good release', () => {
+  const releases = ['r1', 'r2', 'r3', 'r4', 'r5', 'r6'].map((id) => sampleRelease(id));
+
+  it('stays open when another release fails', () => {
+    const next = {
+      release: 'r6',
+      phase: 'prove',
+      since: now.toISOString(),
+      back: false,
+      attempt: 1,
+    } as const;
+    const application = sampleApplication({ releases, current: 'r5', former: 'r4', next });
+    const step = ended(application, next, { why: 'it fails', now, rollout: undefined });
+    expect(step.application.releases.map(({ id }) => id)).toEqual(['r1', 'r2', 'r3', 'r4', 'r5']);
+  });
+
+  it('does not lead forward again at a second rollback, unless the release is named', () => {
+    const value = JSON.stringify(sampleApplication({ releases, current: 'r5', former: 'r6' }));
+    const snapshot = { revision: 4, entries: { [keyOf('applications', 'shop')]: { value, modRevision: 4 } } };
+    const back = (wanted?: string): unknown =>
+      beginRollback(snapshot, 'shop', wanted, { now, view: viewOf({ ordinal: 1 }) });
+    expect(back).toThrow('was not rolled back');
+    expect(back('r6')).toMatchObject({ release: 'r6' });
   });
 });
