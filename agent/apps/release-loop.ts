@@ -1,5 +1,5 @@
 import type { PeerApi } from '../../coordinator/protocol/peer-client.ts';
-import type { Application } from '../../roles/model/application.ts';
+import { type Application, releaseOf } from '../../roles/model/application.ts';
 import { applicationPaths } from '../../roles/model/application-paths.ts';
 import { type ApplicationState, stateOf } from '../../roles/model/application-state.ts';
 import { accountAt, stageIn, userIdOf } from '../../roles/model/application-user.ts';
@@ -53,6 +53,8 @@ export class ReleaseLoop {
   readonly #busy = new Map<string, Promise<void>>();
   /** Applications whose release command runs now. */
   readonly #running = new Set<string>();
+  /** The storage decision for which the folders of each application were made. */
+  readonly #foldersEpoch = new Map<string, number>();
   /** The subjects are the applications. */
   readonly #problems: Problems;
   readonly #users: OwnUsers;
@@ -138,12 +140,24 @@ export class ReleaseLoop {
         state: stateOf(await files.read(applicationPaths(name).state)),
         running: this.#running.has(name),
       });
-      if (task === undefined) return;
+      if (task === undefined) return this.#keepFolders(view, application);
       await this.#do(view, application, task);
       this.#problems.over(name);
       this.#parts.onChange();
       if (task.kind === 'watch') return;
     }
+  }
+
+  /** A volume with one copy may be a new, empty one: see `muster node rm --lose-files`. */
+  async #keepFolders(view: View, application: Application): Promise<void> {
+    const { name, current } = application;
+    const [{ storage }, release] = [view, releaseOf(application, current)];
+    if (release === undefined || storage?.bricks.length !== 1) return;
+    const isMounted = selfOf(view).facts?.details?.web?.['shared'] === 'gluster';
+    if (!isMounted || this.#foldersEpoch.get(name) === storage.epoch) return;
+    const stage = stageIn(await this.#parts.files.read(applicationPaths(name).account));
+    await makeSharedFolders(this.#parts, view, { name, stage, isNew: true }, release.manifest.writable);
+    this.#foldersEpoch.set(name, storage.epoch);
   }
 
   async #do(view: View, application: Application, task: AppTask): Promise<void> {

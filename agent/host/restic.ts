@@ -92,8 +92,8 @@ export async function listCopies(repository: Repository, signal: AbortSignal): P
 export async function openRepository(repository: Repository, signal: AbortSignal): Promise<void> {
   await listCopies(repository, signal).catch(async (error: unknown) => {
     await runRestic(repository, ['init'], signal).catch((refusal: unknown) => {
-      // If there is a repository, the first error is the real one.
-      throw refusal instanceof MusterError && !refusal.why.includes('already') ? refusal : error;
+      // If there is a repository, or no connection to it, the first error is the real one.
+      throw refusal instanceof MusterError && !/already|sftp session/.test(refusal.why) ? refusal : error;
     });
   });
 }

@@ -78,7 +78,7 @@ export async function runRecover(
   const primary = others.find(({ id }) => id === set.database?.primary);
   // Which node has the latest data is known only when all their servers have been asked.
   if (primary !== undefined)
-    talk.say(`${primary.name} was the database primary. To replace it: muster db promote NODE --dry-run`);
+    talk.say(`${primary.name} was the database primary. muster status has the command that replaces it.`);
 }
 
 /**

@@ -1,3 +1,4 @@
+import { backupSettingsOf } from '../../roles/model/backup.ts';
 import { MusterError } from '../../roles/model/errors.ts';
 import type { NodeId } from '../../roles/model/node.ts';
 import { filesPath, groupOf, holdersOf } from '../../roles/model/storage.ts';
@@ -71,7 +72,11 @@ export function consequenceOf(view: View, node: NodeView): string {
   });
   const names = others.map(({ record }) => record.name).join(', ');
   const effect = losses.length === 0 ? 'it has no roles' : losses.join(', ');
-  const files = hasOnlyCopy(view, id) ? 'all common files are lost, and the backups among them; ' : '';
+  const backups =
+    backupSettingsOf(view).target === null
+      ? 'and the backups among them'
+      : 'until you restore them (muster docs operations, section "Restore files")';
+  const files = hasOnlyCopy(view, id) ? `all common files are lost, ${backups}; ` : '';
   return `${name} is removed permanently: ${files}${effect}; remaining nodes: ${names}`;
 }
 

@@ -2,7 +2,7 @@ import type { DatabaseView } from '../model/database.ts';
 import type { Details, Health } from '../model/facts.ts';
 import type { Observed } from '../model/observed.ts';
 import { servicesHealth } from '../model/service-health.ts';
-import { nameOf, type View } from '../model/view.ts';
+import { isReachable, nameOf, type View } from '../model/view.ts';
 import type { RoleInput } from '../role.ts';
 import { waitsForAckers } from './accounts.ts';
 import { fenceOf } from './fence.ts';
@@ -88,7 +88,9 @@ function replicaHealth(view: View, database: DatabaseView, observed: Observed, s
   if (isHopeless(state))
     return { state: 'failing', reason: `${replication} cannot continue: ${whyHopeless(view, state)}` };
   if (source.trouble === '') return { state: 'starting', reason: `${replication} is starting` };
-  return { state: 'failing', reason: `${replication} has stopped: ${source.trouble}` };
+  const isLost = view.nodes.some((node) => node.record.id === database.primary && !isReachable(node));
+  const why = isLost ? 'that node does not answer' : source.trouble;
+  return { state: 'failing', reason: `${replication} has stopped: ${why}` };
 }
 
 function whyHopeless(view: View, state: ServerState): string {

@@ -30,7 +30,7 @@ function store({ writable, sentence }: Examination['store']): Finding {
     id: 'store',
     level: 'failure',
     evidence: sentence,
-    next: 'journalctl -u muster-etcd -n 50; muster docs operations, section "The store is damaged or full"',
+    next: 'start the machines that are off; if none is: journalctl -u muster-etcd -n 50; muster docs operations, section "The store is damaged or full"',
   };
 }
 

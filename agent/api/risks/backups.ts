@@ -40,7 +40,10 @@ function nobodyRisk(view: View): Risk[] {
 }
 
 function insideRisk(view: View): Risk[] {
-  if (backupSettingsOf(view).target !== null || view.database === undefined) return [];
+  const { target } = backupSettingsOf(view);
+  const host = /^sftp:(?:[^@]*@)?([^:]+):/.exec(target ?? '')?.[1];
+  const isOnNode = view.nodes.some(({ record }) => record.address === host || record.name === host);
+  if ((target !== null && !isOnNode) || view.database === undefined) return [];
   const sentence = 'The backups are only inside this cluster: whatever destroys it destroys them too.';
   return [{ code: 'backup-inside', sentence, next: 'muster settings set backup.target=TARGET' }];
 }

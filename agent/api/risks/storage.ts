@@ -74,8 +74,14 @@ function missingCopies(view: View, storage: StorageView): Risk[] {
   const names = gone.map((id) => nameOf(view, id)).join(', ');
   if (holders.length < copies) {
     const sentence = `The only copy of the common files is on ${names}, which is down: pages work, but uploaded files are not available.`;
+    const lost =
+      storage.driver === 'gluster' ? `; only if the disk is lost: muster node rm ${names} --lose-files` : '';
     return [
-      { code: 'files-away', sentence, next: `switch ${names} on, or start another machine with its disk` },
+      {
+        code: 'files-away',
+        sentence,
+        next: `switch ${names} on, or start another machine with its disk${lost}`,
+      },
     ];
   }
   const rows = Map.groupBy(gone, (id) => Math.floor(holders.indexOf(id) / copies));

@@ -85,10 +85,14 @@ function oneVoter(view: View, voter: NodeView): Risk[] {
   // A node that serves alone has the risk `one-node`, also beside a witness.
   if (eligible(view).length < 2) return [];
   const { name } = voter.record;
-  const effect = `Only ${name} stores the decisions: while it is down, the sites work, but settings, roles and the database primary cannot be changed.`;
+  const meanwhile =
+    view.database?.primary === voter.record.id
+      ? 'the sites cannot write to their databases, and'
+      : 'the sites work, but';
+  const effect = `Only ${name} stores the decisions: while it is down, ${meanwhile} settings, roles and the database primary cannot be changed.`;
   const others = present(view).filter((node) => node !== voter);
   if (others.length + 1 < enoughNodes) {
-    const sentence = `${effect} If ${namesOf(others, 'or')} fails, changes are still possible. With a third machine, any one may fail: a witness with 256 MiB of memory is enough.`;
+    const sentence = `${effect} With a third machine, any one may fail: a witness with 256 MiB of memory is enough.`;
     return [{ code: 'one-voter', sentence, next: witnessLine }];
   }
   const rule = `muster adds two more nodes by itself, as soon as two are ready that have systemd and the Debian release of ${name} or a later one.`;

@@ -9,6 +9,12 @@ const outside = { backup: { target: '/mnt/nas' } };
 it.each<{ what: string; words: Details; settings: Record<string, unknown>; codes: readonly string[] }>([
   { what: 'backups elsewhere', words: { backup: 'works' }, settings: outside, codes: [] },
   { what: 'backups in the cluster', words: { backup: 'works' }, settings: {}, codes: ['backup-inside'] },
+  {
+    what: 'backups on a node',
+    words: {},
+    settings: { backup: { target: 'sftp:root@b1:/b' } },
+    codes: ['backup-inside'],
+  },
   { what: 'no backup yet', words: {}, settings: outside, codes: [] },
   { what: 'a full target', words: { backup: 'no space' }, settings: outside, codes: ['backup-failed'] },
   {
