@@ -5,7 +5,7 @@ import type { Details } from '../../roles/model/facts.ts';
 export const errorsDetail = 'errors';
 
 /** How long a balancer looks back. */
-export const errorMinutes = 5;
+const errorMinutes = 5;
 
 const { stepSeconds } = historyRanges.hour;
 const intervals = (errorMinutes * 60) / stepSeconds;
@@ -21,20 +21,26 @@ const intervalsInRow = 3;
 
 /**
  * What a balancer publishes about the figures of its last hour. Errors count only if the last intervals, or most of them, have
- * some: a failover causes many, but they end by themselves.
+ * some: a failover causes many, but they end by themselves. After the last intervals without errors, nothing is reported.
  */
 export function errorDetails(series: HistoryReport['series']): Details {
+  const [latest, all] = [shareIn(series, intervalsInRow), shareIn(series, intervals)];
+  const percent = Math.max(
+    latest.withErrors === intervalsInRow ? latest.percent : 0,
+    latest.withErrors > 0 && all.withErrors > intervals / 2 ? all.percent : 0,
+  );
+  return percent === 0 ? {} : { [errorsDetail]: String(percent) };
+}
+
+/** Of the `last` intervals: how many have errors, and the step that their errors reach, or 0. */
+function shareIn(series: HistoryReport['series'], last: number): { withErrors: number; percent: number } {
   const counts = (name: string): readonly number[] =>
-    (series[name] ?? []).slice(-intervals).map((perSecond) => (perSecond ?? 0) * stepSeconds);
+    (series[name] ?? []).slice(-last).map((perSecond) => (perSecond ?? 0) * stepSeconds);
   const total = (name: string): number => counts(name).reduce((sum, count) => sum + count, 0);
-  const withErrors = (last: number): number =>
-    counts('errorsPerSecond')
-      .slice(-last)
-      .filter((count) => count > 0).length;
-  const isLasting = withErrors(intervalsInRow) === intervalsInRow || withErrors(intervals) > intervals / 2;
   const errors = total('errorsPerSecond');
   const percent = percentSteps.findLast((step) => 100 * errors >= step * total('requestsPerSecond'));
-  return isLasting && errors >= leastErrors && percent !== undefined
-    ? { [errorsDetail]: String(percent) }
-    : {};
+  return {
+    withErrors: counts('errorsPerSecond').filter((count) => count > 0).length,
+    percent: errors >= leastErrors ? (percent ?? 0) : 0,
+  };
 }

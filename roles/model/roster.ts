@@ -43,10 +43,9 @@ export interface InForce {
 
 /**
  * Derives the roster of a tier. A node enters when it has proved its health (`ready`). A node that fails
- * later stays in the roster: the balancer's own check notices the failure before the facts arrive, and an
- * empty roster would stop all pages. A server whose pages do not arrive at other nodes leaves it (avoided-servers.ts). A node
- * with a broken disk, or whose common files are mounted again, gets no new requests while there are others. `before`
- * returns the state in force now. It is kept where nothing newer is known.
+ * later stays in the roster, because an empty roster would stop all pages. A server whose pages do not arrive at other nodes
+ * leaves it (avoided-servers.ts). A failing web server, a node with a broken disk, and one whose common files are mounted
+ * again get no new requests while there are others. `before` returns the state in force now. It is kept where nothing newer is known.
  */
 export function rosterOf(
   view: View,
@@ -60,7 +59,8 @@ export function rosterOf(
     avoided.has(node.record.id) ? 'out' : stateOf(view, node, role, before(node)?.state),
   );
   const remounted = role === 'web' ? serverToRemount(view) : undefined;
-  const rests = (node: NodeView): boolean => node.record.id === remounted || hasBrokenDisk(node, role);
+  const rests = (node: NodeView): boolean =>
+    node.record.id === remounted || hasBrokenDisk(node, role) || (role === 'web' && isFailingWeb(node));
   const hasOther = carriers.some((node, index) => states[index] === 'ready' && !rests(node));
   // Weights are relative. While one of them is a guess, all weights stay unchanged.
   const guessed = carriers.some(({ facts }) => facts === undefined);
@@ -110,6 +110,14 @@ function takesPart(view: View, node: NodeView, role: RoleName, before: EndpointS
 function hasBrokenDisk(node: NodeView, role: RoleName): boolean {
   const state = diskOf(node, role)?.state;
   return state !== undefined && state !== 'ok' && state !== 'full';
+}
+
+/**
+ * The balancer's check asks only PHP, so it does not notice that the way to the databases has failed. The report of a silent
+ * agent is old and does not count.
+ */
+function isFailingWeb({ verdict, facts }: NodeView): boolean {
+  return verdict !== 'unmanaged' && facts?.health.web?.state === 'failing';
 }
 
 /** The weight in force. Undefined for 0, because a file uses weight 0 for a drained server. */

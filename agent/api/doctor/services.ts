@@ -1,7 +1,13 @@
 import type { Finding } from '../../../coordinator/protocol/cluster.ts';
+import { mariadb } from '../../../roles/db/service.ts';
 import { paths } from '../../../roles/model/paths.ts';
 import type { Examination } from './examination.ts';
 import { fine } from './finding.ts';
+
+/** EXIT_EXEC in systemd.exec(5). */
+const cannotExecute = 'exit 203';
+
+const damagedDatabase = 'muster docs operations, section "A damaged database server"';
 
 /** Checks a service that must run on this node. */
 export function service({
@@ -18,9 +24,16 @@ export function service({
     return { id, level: 'failure', evidence: `${label} is not installed`, next: 'muster plan' };
   }
   if (state.active !== 'active') {
-    const ended = state.ended === undefined ? '' : ` (${state.ended})`;
+    const meaning = state.ended === cannotExecute ? ': its program is missing or not executable' : '';
+    const ended = state.ended === undefined ? '' : ` (${state.ended}${meaning})`;
     const evidence = `${label} does not run: ${state.active}${ended}${causeIn(log)}`;
-    return { id, level: 'failure', evidence, next: `muster events; journalctl -u ${state.unit} -n 50` };
+    const repair = state.unit === mariadb.unit ? `; if its files are damaged: ${damagedDatabase}` : '';
+    return {
+      id,
+      level: 'failure',
+      evidence,
+      next: `muster events; journalctl -u ${state.unit} -n 50${repair}`,
+    };
   }
   if (!state.enabled && startedBy !== 'agent') {
     const evidence = `${label} runs, but does not start when the machine starts`;
@@ -30,12 +43,18 @@ export function service({
 }
 
 /** Lines of systemd, and the last words of a server, say that it has ended, but not why. */
-const withoutCause = /\.service|^Failed to start|Aborting/;
+const withoutCause = /\.service|^Failed to start|Aborting|\[(Note|Warning)\]/;
 const longestCause = 200;
 
-/** The last line of a log that names an error, as the end of a sentence. Empty if there is none. */
+/** The first error since the last start, as the end of a sentence: later ones follow from it. Empty if there is none. */
 function causeIn(log: readonly string[]): string {
-  const line = log.findLast((one) => /error|alert|emerg|fatal/i.test(one) && !withoutCause.test(one));
+  const lastStart = Math.max(
+    0,
+    log.findLastIndex((one) => /^Starting .*\.service/.test(one)),
+  );
+  const line = log
+    .slice(lastStart)
+    .find((one) => /error|alert|emerg|fatal/i.test(one) && !withoutCause.test(one));
   return line === undefined ? '' : `; its log says: ${line.slice(0, longestCause)}`;
 }
 

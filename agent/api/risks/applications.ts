@@ -5,7 +5,7 @@ import { isStopped } from '../../../roles/model/closed-hosts.ts';
 import { requirementsOf, unmetOn } from '../../../roles/model/requirements.ts';
 import { failedStore, sessionStoresOf, storeUnit } from '../../../roles/model/session-stores.ts';
 import { carriersOf, isReachable, type View } from '../../../roles/model/view.ts';
-import { errorMinutes, errorsDetail } from '../../metrics/error-share.ts';
+import { errorsDetail } from '../../metrics/error-share.ts';
 
 /** Names the applications that not every web node can run. The other nodes cannot replace those that can. */
 export function applicationRisks(view: View): Risk[] {
@@ -30,7 +30,7 @@ export function errorRisk(view: View): Risk[] {
   const said = nodes.filter(isReachable).map(({ facts }) => Number(facts?.details?.node?.[errorsDetail]));
   const percent = Math.max(0, ...said.filter(Number.isInteger));
   if (percent === 0 || applications.some(({ name }) => isStopped(view, name))) return [];
-  const sentence = `At least ${String(percent)} % of the requests of the last ${String(errorMinutes)} minutes got an error (status 500 or above).`;
+  const sentence = `At least ${String(percent)} % of the latest requests got an error (status 500 or above).`;
   return [{ code: 'many-errors', sentence, next: 'muster report' }];
 }
 

@@ -12,7 +12,8 @@ export function momentOf(text: string, now: Date): Date {
     unit === ''
       ? new Date(/^\d{4}-\d\d-\d\d/.test(text) ? text : Number.NaN)
       : new Date(now.getTime() - Number(count) * unitsMs[unit as keyof typeof unitsMs]);
-  if (at <= now) return at;
+  // The binary logs have whole seconds.
+  if (at <= now) return new Date(at.getTime() - at.getMilliseconds());
   throw new MusterError('request-invalid', {
     what: `'${text}' is ${Number.isNaN(at.getTime()) ? 'not a time that muster can read' : 'in the future'}`,
     why: "a time is like '10 minutes ago', or '2026-01-31 14:05' in the time zone of this machine",

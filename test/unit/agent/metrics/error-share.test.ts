@@ -16,13 +16,14 @@ it.each([
     what: 'a site that broke 70 s ago',
     requests: 10,
     errors: [...times(7, 0), 4, 10, 10],
-    said: 'At least 20 %',
+    said: 'At least 50 %',
   },
+  { what: 'a quiet site that is broken', requests: 0.1, errors: times(10, 0.1), said: 'At least 90 %' },
   { what: 'a site without visitors', requests: 0.03, errors: times(10, 0.03), said: undefined },
   {
     what: 'errors that have ended',
     requests: 100,
-    errors: [...times(20, 100), ...times(5, 0)],
+    errors: [...times(20, 100), ...times(3, 0)],
     said: undefined,
   },
 ])('$what: $said', ({ requests, errors, said }) => {

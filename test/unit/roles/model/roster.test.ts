@@ -96,3 +96,20 @@ describe('a node with a broken disk', () => {
     expect(states(...disks)).toEqual(are);
   });
 });
+
+describe('a web server that reports itself as failing', () => {
+  const failing = { state: 'failing', reason: 'HAProxy in front of the databases has failed' } as const;
+
+  it.each([
+    { verdict: 'alive', other: ready, are: ['drain', 'ready'] },
+    { verdict: 'alive', other: failing, are: ['ready', 'ready'] },
+    { verdict: 'unmanaged', other: ready, are: ['ready', 'ready'] },
+  ] as const)('$verdict, beside one that is $other.state: $are', ({ verdict, other, are }) => {
+    const view = viewOf(
+      { ordinal: 1, verdict, health: { web: failing } },
+      { ordinal: 2, health: { web: other } },
+    );
+    const { endpoints } = rosterOf(view, 'web', () => ({ state: 'ready', weight: 100 }));
+    expect(endpoints.map(({ state }) => state)).toEqual(are);
+  });
+});

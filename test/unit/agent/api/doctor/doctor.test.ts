@@ -70,7 +70,10 @@ test('the advice never contains a name with which an application could run a com
 
 test('a service that does not run is reported with the cause from its log', () => {
   const log = [
+    '0 [ERROR] of a former start',
+    'Starting mariadb.service - MariaDB 10.11 database server...',
     "0 [ERROR] /usr/sbin/mariadbd: unknown variable 'innodb_buffer_pool_instancez=4'",
+    "0 [ERROR] Plugin 'InnoDB' registration as a STORAGE ENGINE failed.",
     '0 [ERROR] Aborting',
     'mariadb.service: Failed with result error.',
   ];
