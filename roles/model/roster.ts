@@ -114,10 +114,13 @@ function hasBrokenDisk(node: NodeView, role: RoleName): boolean {
 
 /**
  * The balancer's check asks only PHP, so it does not notice that the way to the databases has failed. The report of a silent
- * agent is old and does not count.
+ * agent is old and does not count. `hasBrokenDisk` judges a failure that comes from the disk.
  */
-function isFailingWeb({ verdict, facts }: NodeView): boolean {
-  return verdict !== 'unmanaged' && facts?.health.web?.state === 'failing';
+function isFailingWeb(node: NodeView): boolean {
+  const { verdict, facts } = node;
+  return (
+    verdict !== 'unmanaged' && facts?.health.web?.state === 'failing' && diskOf(node, 'web')?.state !== 'full'
+  );
 }
 
 /** The weight in force. Undefined for 0, because a file uses weight 0 for a drained server. */

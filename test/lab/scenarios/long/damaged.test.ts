@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { clusterOf } from '../../harness/join.ts';
-import { startLedger } from '../../harness/ledger.ts';
+import { type Ledger, startLedger } from '../../harness/ledger.ts';
 import { examplesFrom } from '../../harness/manual.ts';
 import { missingRows, waitForCopies } from '../../harness/missing.ts';
 import { primaryOn } from '../../harness/primary.ts';
@@ -11,6 +11,12 @@ import { vip } from '../../harness/visitors.ts';
 
 const settleMs = 240_000;
 const shop = { address: vip, host: sampleHost, entriesPerSecond: 5, uploadsPerSecond: 1 };
+
+function rowsWritten(ledger: Ledger, count: number): Promise<unknown> {
+  return eventually(`${count} rows are written`, async () => ledger.acknowledged('entry').length >= count, {
+    deadlineMs: settleMs,
+  });
+}
 
 describe('damage that a restart does not repair', () => {
   let lab: Lab;
@@ -47,7 +53,7 @@ describe('damage that a restart does not repair', () => {
       'no write fails for a while',
       async () => {
         const ledger = startLedger(shop);
-        await eventually('30 rows are written', async () => ledger.acknowledged('entry').length >= 30);
+        await rowsWritten(ledger, 30);
         expect(await ledger.stop()).toMatchObject({ failed: 0, repeated: 0 });
         return true;
       },
@@ -61,7 +67,7 @@ describe('damage that a restart does not repair', () => {
     const [b1, b2] = all;
     expect(await primaryOn(b2)).toBe('b1');
     const ledger = startLedger(shop);
-    await eventually('a row is written', async () => ledger.acknowledged('entry').length > 0);
+    await rowsWritten(ledger, 1);
     await b1.exec([
       'dd',
       'if=/dev/urandom',
@@ -82,6 +88,8 @@ describe('damage that a restart does not repair', () => {
     await waitForStatus(all, allHealthy(3), settleMs);
     await ledger.stop();
     expect(await ledger.lost()).toEqual([]);
-    await eventually('b1 has every row', async () => (await missingRows(b1, ledger)).length === 0);
+    await eventually('b1 has every row', async () => (await missingRows(b1, ledger)).length === 0, {
+      deadlineMs: settleMs,
+    });
   });
 });
