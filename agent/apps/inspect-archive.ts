@@ -19,6 +19,7 @@ import { entriesBelow, topFolderOf } from './top-folder.ts';
  */
 const mostNameBytes = 14 * 1024 * 1024;
 const mostLinkBytes = 2 * 1024 * 1024;
+const mostLinks = 20_000;
 
 /** The memory that a name needs besides its characters. */
 const bytesByName = 80;
@@ -102,7 +103,8 @@ async function readEntries(entries: AsyncIterable<TarEntry>): Promise<Entries> {
     if (kind === 'link') {
       links.set(path, entry.target);
       linkBytes += path.length + entry.target.length;
-      if (linkBytes > mostLinkBytes) throw refusedArchive(tooMany('links', links.size));
+      if (linkBytes > mostLinkBytes || links.size > mostLinks)
+        throw refusedArchive(tooMany('links', links.size));
     }
     if (kind === 'hardlink') {
       if (kinds.get(entry.target) !== 'file') {

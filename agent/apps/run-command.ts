@@ -25,6 +25,9 @@ export interface CommandParts {
 /** The migration of a large table takes minutes. Longer work belongs in a worker. */
 const timeoutMs = 900_000;
 
+/** Of each output, the log gets this much. The agent has little memory, and many commands may run at once. */
+const lastBytes = 128 * 1024;
+
 /** systemd ends what is left of a command when muster has stopped waiting for it. */
 const endSeconds = timeoutMs / 1000 + 5;
 
@@ -78,7 +81,7 @@ async function runSeparated(
   const program = separateCommand({ account, environmentFile, words: argv, streams: '--pipe', properties });
   await files.write(environmentFile, environmentText({ ...clean, ...environment }), { mode: 0o600 });
   try {
-    return await commands.run(program, { timeoutMs, signal });
+    return await commands.run(program, { timeoutMs, lastBytes, signal });
   } finally {
     await files.remove(environmentFile);
   }
@@ -89,7 +92,7 @@ async function runDirectly(
   { commands, signal }: CommandParts,
   { argv, account: { user }, environment }: Run,
 ): Promise<CommandResult> {
-  return commands.run(argv, { user, timeoutMs, environment, signal });
+  return commands.run(argv, { user, timeoutMs, lastBytes, environment, signal });
 }
 
 /** The variables, with the values of their secrets. */
@@ -116,6 +119,6 @@ async function note(
 
 /** The last line, or the one in which PHP names an exception. Its stack trace follows that line. */
 function causeIn(text: string): string {
-  const lines = text.trim().split('\n');
+  const lines = text.trim().split(/[\r\n]/);
   return (lines.findLast((line) => line.includes('Fatal error:')) ?? lines.at(-1) ?? '').trim();
 }

@@ -1,5 +1,6 @@
 import { closeSync, openSync } from 'node:fs';
 import { constants } from 'node:os';
+import type { Readable } from 'node:stream';
 import { execa, type Result, type ResultPromise } from 'execa';
 import { MusterError } from '../../roles/model/errors.ts';
 import type { CommandOptions, CommandResult, Commands } from '../../roles/model/ports.ts';
@@ -73,7 +74,7 @@ interface TimedOptions extends ProgramOptions {
 async function runPiped(
   argv: Argv,
   common: TimedOptions,
-  { input, inputFile, onLine }: HostCommandOptions,
+  { input, inputFile, onLine, lastBytes }: HostCommandOptions,
 ): Promise<CommandResult> {
   const [program, ...args] = argv;
   const child = execa(program, args, {
@@ -83,8 +84,11 @@ async function runPiped(
       : { input }),
     ...(onLine === undefined ? {} : { stdout: tell(onLine), stderr: tell(onLine) }),
     maxBuffer: outputLimitCharacters,
+    buffer: lastBytes === undefined,
     stripFinalNewline: false,
   });
+  const [stdout, stderr] =
+    lastBytes === undefined ? [] : [child.stdout, child.stderr].map((one) => endOf(one, lastBytes));
   // A process that left the group is not ended, and may keep the outputs open.
   const closing = setTimeout(() => {
     child.stdout.destroy();
@@ -95,7 +99,20 @@ async function runPiped(
   const exitCode = exitCodeOf(argv, common.timeout, child, result);
   // Output that was not read completely is not a valid answer, even if the program ended successfully.
   const isCut = exitCode === 0 && result.failed;
-  return { exitCode: isCut ? endedCode : exitCode, stdout: result.stdout, stderr: result.stderr };
+  return {
+    exitCode: isCut ? endedCode : exitCode,
+    stdout: stdout?.() ?? result.stdout ?? '',
+    stderr: stderr?.() ?? result.stderr ?? '',
+  };
+}
+
+/** Reads an output. Returns a function for its last `bytes`. They are kept outside the heap, which is small. */
+function endOf(output: Readable, bytes: number): () => string {
+  let kept = Buffer.alloc(0);
+  output.on('data', (piece: Buffer) => {
+    kept = Buffer.concat([kept, piece]).subarray(-bytes);
+  });
+  return () => kept.toString('utf8');
 }
 
 /** Runs a program that writes to a log. A second program reads the log for `onLine`, until the first has ended. */

@@ -7,6 +7,9 @@ const keptEvents = 2_000;
 /** The largest number of events that wait while the disk accepts no writes. The newest are kept. */
 const mostUnwritten = 500;
 
+/** A sentence may quote the output of an application. A few long ones would replace all other events. */
+const longestSentence = 1_000;
+
 /** Two files of this size hold about ten thousand sentences. */
 const rotateAtBytes = 1024 * 1024;
 
@@ -42,7 +45,9 @@ export class Journal {
    * accepts no writes, callers do not wait for it: a write to a frozen disk fails only after many seconds.
    */
   async tell(telling: NewEvent): Promise<void> {
-    const event: Event = { sequence: this.#next, at: this.#clock.now().toISOString(), ...telling };
+    const { sentence: whole } = telling;
+    const sentence = whole.length > longestSentence ? `${whole.slice(0, longestSentence)}…` : whole;
+    const event: Event = { sequence: this.#next, at: this.#clock.now().toISOString(), ...telling, sentence };
     this.#next += 1;
     this.#events.push(event);
     if (this.#events.length > keptEvents) this.#events.shift();

@@ -22,6 +22,12 @@ const silenceMs = 2_000;
  */
 export const compression = ['  compression algo gzip', `  compression type ${compressedTypes.join(' ')}`];
 
+/**
+ * After the status 101, HAProxy passes on all bytes of the client unchecked. A page could then let its client talk to Apache as
+ * a balancer, which Apache trusts. Only HTTP workers have WebSockets.
+ */
+const noTunnel = '  http-response deny if { status 101 }';
+
 /** Apache cannot redirect to https itself: see `ownRedirects` in roles/web/templates.ts. */
 const redirects = [
   `  acl to_https res.fhdr(${redirectHeader}) -m found`,
@@ -50,6 +56,7 @@ export function webBackend(slots: readonly Slot[], suffix = ''): string[] {
     '  retry-on conn-failure empty-response 502',
     ...(suffix === '' ? webChecks : []),
     gradualReturn,
+    noTunnel,
     ...compression,
     ...redirects,
     // On each server line: HAProxy 2.6 does not take this option from default-server.
@@ -88,6 +95,7 @@ export function onceBackend(slots: readonly Slot[], suffix = ''): string[] {
     '  http-reuse never',
     '  option http-server-close',
     gradualReturn,
+    noTunnel,
     ...compression,
     ...redirects,
     ...slots.map((slot) => `${slotLine(slot)} ${tracking(slot)}`),
@@ -115,6 +123,7 @@ export function anywayBackend(slots: readonly Slot[], suffix = ''): string[] {
     '  http-reuse never',
     '  option http-server-close',
     '  option abortonclose',
+    noTunnel,
     ...compression,
     ...redirects,
     ...slots.map((slot) => `${slotLine(slot)} maxconn ${mostAnyway}`),
@@ -154,6 +163,7 @@ export function cacheBackend(slots: readonly Slot[], requestTimeoutSeconds: numb
     // The balancer itself is the origin behind the cache. It must time out first.
     `  timeout server ${requestTimeoutSeconds + 5}s`,
     ...versionRules,
+    noTunnel,
     ...answerRules,
     ...countingRules,
     // For the web servers that are backups.

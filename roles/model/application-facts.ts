@@ -72,7 +72,7 @@ export function applicationOn({ facts }: NodeView, name: ApplicationName): Appli
 }
 
 function resultIn(word: string | undefined): Result | undefined {
-  const [, kind, attempt, why = ''] = /^(ran|proved|fault) (\d+) ?(.*)$/.exec(word ?? '') ?? [];
+  const [, kind, attempt, why = ''] = /^(ran|proved|fault) (\d+) ?(.*)$/s.exec(word ?? '') ?? [];
   if (kind !== 'ran' && kind !== 'proved' && kind !== 'fault') return undefined;
   return { kind, attempt: Number(attempt), why };
 }

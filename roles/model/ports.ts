@@ -38,6 +38,8 @@ export interface CommandOptions {
    * so its values may come from a user.
    */
   readonly user?: string;
+  /** The result has only this many bytes from the end of each output. The program may then print without limit. */
+  readonly lastBytes?: number;
 }
 
 /** Runs programs by argv, never through a shell. Rejects only with `command-missing` or `command-timeout`. */

@@ -162,6 +162,8 @@ function proxyText({ address, threads, settings, workers }: ProxyInput): string 
     ]),
     // For a balancer that knows the path of a release which this node does not serve yet, or no longer.
     'backend apache',
+    // See `noTunnel` in roles/balancer/backends.ts.
+    '  http-response deny if { status 101 }',
     `  server apache ${address}:${listen.web}`,
   );
 }

@@ -55,7 +55,7 @@ function causeIn(log: readonly string[]): string {
   const line = log
     .slice(lastStart)
     .find((one) => /error|alert|emerg|fatal/i.test(one) && !withoutCause.test(one));
-  return line === undefined ? '' : `; its log says: ${line.slice(0, longestCause)}`;
+  return line === undefined ? '' : `; its log says: ${JSON.stringify(line.slice(0, longestCause))}`;
 }
 
 /** Whether this node reaches the databases. The check uses the same endpoint as the applications. */

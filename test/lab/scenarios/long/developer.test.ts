@@ -39,6 +39,22 @@ describe('what a developer is told', () => {
     expect(said).toContain('table old_notes');
   });
 
+  test('a migration that prints very much, with a progress bar, fails with its last words', async () => {
+    const task =
+      'for ($i = 0; $i < 90; $i++) echo str_repeat("A", 1000000); echo "\\r10 %\\rstuck\\n"; exit(1);';
+    expect(await deploy('release: php task.php\n', task)).toContain('exit code 1: stuck');
+  });
+
+  test('a line with a null byte reaches the logs without foreign text', async () => {
+    await deploy('release: php task.php\n', 'echo "before\\0", str_repeat("z", 200), "\\n";');
+    const line = await eventually(
+      'the line is in the logs',
+      async () => /before.*/.exec((await muster(lab.machine('b1'), 'logs', 'notes')).stdout)?.[0],
+      { deadlineMs: cronMs },
+    );
+    expect(line).toMatch(/^before ?z*$/);
+  });
+
   test('a folder that is no longer writable is named', async () => {
     expect(await deploy('writable: [uploads]\n', '')).not.toContain('no longer writable');
     expect(await deploy('writable: [upload]\n', '')).toContain('no longer writable: uploads;');

@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { connect } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { install, waitUntilHealthy } from '../../harness/cluster.ts';
@@ -53,4 +54,20 @@ test('an application that lets Apache trust its length does not answer for anoth
   await deploy('evil', { 'index.php': '<?php echo "well";', 'forge.php': forger, '.htaccess': rules });
   // The last answer is that of the victim. It may come in chunks.
   expect(await attack()).toMatch(/\r\nown(?:\r\n0\r\n\r\n)?$/);
+});
+
+test.each([
+  { start: 'GET /tunnel.php', status: 101 },
+  { start: 'POST /tunnel.php', status: 101 },
+  { start: 'CONNECT /tunnel.php', status: 200 },
+  { start: 'CONNECT evil.example:80', status: 200 },
+])('$start with status $status opens no tunnel to Apache', async ({ start, status }) => {
+  const page = `<?php header('Status: ${status} X'); header('Upgrade: foo'); header('Connection: upgrade');`;
+  await deploy('evil', { 'tunnel.php': page, '.htaccess': '' });
+  const socket = connect(80, b1.address).setEncoding('latin1');
+  const headers = 'Host: evil.example\r\nAuthorization: x\r\nUpgrade: foo\r\nConnection: upgrade';
+  socket.write(`${start} HTTP/1.1\r\n${headers}\r\n\r\n`);
+  const [answer] = await once(socket, 'data');
+  socket.destroy();
+  expect(answer).toMatch(/^HTTP\/1.1 [45]/);
 });

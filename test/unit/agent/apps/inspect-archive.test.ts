@@ -147,12 +147,13 @@ describe('an archive', () => {
   });
 
   it.each([
-    { what: 'files', entry: file('a', ''), count: 16_000 },
-    { what: 'links', entry: link('a', 'b'), count: 3_000 },
+    { what: 'files', entry: file('a', ''), count: 16_000, depth: 450 },
+    { what: 'links', entry: link('a', 'b'), count: 3_000, depth: 450 },
+    { what: 'links', entry: link('a', 'b'), count: 20_001, depth: 0 },
   ])(
-    'with too many $what is refused',
-    async ({ what, entry, count }) => {
-      const folders = 'a/'.repeat(450);
+    'with $count $what at depth $depth is refused',
+    async ({ what, entry, count, depth }) => {
+      const folders = 'a/'.repeat(depth);
       async function* all(): AsyncGenerator<Uint8Array> {
         for (let index = 0; index < count; index += 1) {
           const name = { path: '././@LongLink', type: 'L', text: `${folders}${String(index)}` };

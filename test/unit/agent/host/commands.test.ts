@@ -16,6 +16,14 @@ describe('commands', () => {
     expect(result).toEqual({ exitCode: 3, stdout: 'out\n', stderr: 'err\n' });
   });
 
+  it('keeps only the end of outputs that are larger than its memory', async () => {
+    const script = 'head -c 200000000 /dev/zero; echo out; echo err >&2';
+
+    const result = await systemCommands.run(['sh', '-c', script], { lastBytes: 5 });
+
+    expect(result).toEqual({ exitCode: 0, stdout: '\0out\n', stderr: 'err\n' });
+  });
+
   it('passes arguments unchanged, without a shell', async () => {
     const word = '$HOME; echo `id` "two  blanks" *';
 

@@ -22,6 +22,12 @@ describe('the journal', () => {
     expect(again.after(2, 10).map((event) => event.sequence)).toEqual([3]);
   });
 
+  it('shortens a very long sentence', async () => {
+    const journal = await openJournal(new FakeFiles(), new FakeClock(), path);
+    await journal.tell({ kind: 'error', id, sentence: 'a'.repeat(3_000_000) });
+    expect(journal.after(0, 1)[0]?.sentence).toMatch(/^a{1000}…$/);
+  });
+
   it('reads lines of versions without ids, and ignores an incomplete line', async () => {
     const files = new FakeFiles({
       [path]: '{"sequence":7,"at":"2026-01-01T00:00:00.000Z","kind":"info","sentence":"whole"}\n{"seq',
@@ -52,11 +58,11 @@ describe('the journal', () => {
   it('starts a new file when the old one is large, and reads both', async () => {
     const files = new FakeFiles();
     const journal = await openJournal(files, new FakeClock(), path);
-    const long = 'x'.repeat(600_000);
-    for (const sentence of [long, long, 'after']) await journal.tell({ kind: 'info', id, sentence });
-    expect(files.text(path)?.length).toBeLessThan(1_000);
+    for (let count = 0; count < 1_100; count += 1)
+      await journal.tell({ kind: 'info', id, sentence: 'x'.repeat(1_000) });
+    expect(files.text(path)?.length).toBeLessThan(500_000);
     const again = await openJournal(files, new FakeClock(), path);
-    expect(again.after(0, 10).map((event) => event.sequence)).toEqual([1, 2, 3]);
+    expect(again.after(0, 2_000)).toHaveLength(1_100);
   });
 
   it('keeps events while the disk is full, and writes them later', async () => {

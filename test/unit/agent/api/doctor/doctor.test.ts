@@ -80,7 +80,7 @@ test('a service that does not run is reported with the cause from its log', () =
   const services = [{ service: { label: 'MariaDB' }, state: { ...state, active: 'failed' }, log }] as const;
   const { findings } = doctorReport({ ...healthy, services }, []);
   expect(findings.find(({ level }) => level === 'failure')?.evidence).toMatch(
-    /its log says: .*instancez=4'$/,
+    /its log says: .*instancez=4'"$/,
   );
 });
 
