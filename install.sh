@@ -36,7 +36,7 @@ readonly witness_reached_ports='7700 7700/udp 7701 7703'
 # The port of a node's API. Clients show a token there.
 readonly api_port=7701
 # Programs that muster itself runs on these ports.
-readonly own_programs='haproxy apache2 nginx memcached mariadbd glusterd glusterfsd etcd'
+readonly own_programs='haproxy apache2 nginx memcached mariadbd glusterd glusterfsd etcd rsyslogd'
 # A distant address (RFC 5737). Nothing is sent there: the kernel says which interface and address it would use.
 readonly distant=198.51.100.1
 # 0 to 255.

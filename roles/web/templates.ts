@@ -240,6 +240,8 @@ export function phpIni(opcacheMiB: number, settings: WebSettings): string {
     `upload_max_filesize = ${settings.uploadLimitMiB}M`,
     `post_max_size = ${bodyBytes(settings)}`,
     'realpath_cache_size = 4096K',
+    // While the common files are away, PHP notes that the link of a writable folder is no folder. Its default keeps this for 120 s.
+    'realpath_cache_ttl = 5',
     'opcache.enable = 1',
     `opcache.memory_consumption = ${opcacheMiB}`,
     'opcache.interned_strings_buffer = 16',

@@ -101,7 +101,9 @@ function oneNodeRisk(view: View): Risk[] {
   if (eligible(view).length > 1) return [];
   const sentence =
     'Only one node serves this cluster: if it fails, all sites are down, and data without a backup can be lost.';
-  return [{ code: 'one-node', sentence, next: 'muster token create, to add a machine' }];
+  const dead = view.nodes.find(({ verdict, record }) => verdict === 'dead' && record.witness !== true);
+  const next = dead === undefined ? 'muster token create, to add a machine' : `start ${dead.record.name}`;
+  return [{ code: 'one-node', sentence, next }];
 }
 
 function startRisk(view: View): Risk[] {

@@ -45,5 +45,11 @@ function insideRisk(view: View): Risk[] {
   const isOnNode = view.nodes.some(({ record }) => record.address === host || record.name === host);
   if ((target !== null && !isOnNode) || view.database === undefined) return [];
   const sentence = 'The backups are only inside this cluster: whatever destroys it destroys them too.';
-  return [{ code: 'backup-inside', sentence, next: 'muster settings set backup.target=TARGET' }];
+  return [
+    {
+      code: 'backup-inside',
+      sentence,
+      next: 'muster settings set backup.target=TARGET, for example sftp:USER@HOST:/FOLDER',
+    },
+  ];
 }

@@ -71,7 +71,10 @@ export function voterRisks(view: View): Risk[] {
     ];
   }
   if (down.length > 0) return [{ ...start, sentence: `${effect}, because ${namesOf(down, 'and')} is down.` }];
-  const next = 'muster token create, to add a machine';
+  const next =
+    present(view).length < enoughNodes
+      ? 'muster token create, to add a machine'
+      : 'wait a moment: muster adds a third one; muster events';
   return [
     {
       ...start,

@@ -45,14 +45,16 @@ export class Traffic {
   }
 }
 
-/** A message without what differs between two requests: time, process, client and referrer. */
+/** A message without what differs between two requests: time, process, client, referrer, and the file that a function was given. */
 function causeOf(message: string): string {
   return message
     .replace(/^(\[[^\]]*\] )+/, '')
     .replace(/^AH01071: Got error '(PHP message: )?/, '')
     .replace(/, referer:? .*$/, '')
     .replace(/(\\n|; PHP message: |'$).*/, '')
-    .replaceAll(/\/var\/lib\/muster\/apps\/[^/]+\/releases\/[^/]+\//g, '');
+    .replaceAll(/\/var\/lib\/muster\/apps\/[^/]+\/releases\/[^/]+\//g, '')
+    .replace(/(?<=\w\()[^()]+(?=\): Failed to open)/, '…')
+    .replace(/(?<=Unable to move ).*(?= in )/, '…');
 }
 
 function count(tallies: Map<string, Tally>, at: string, text: string, ms = 0): void {

@@ -82,6 +82,13 @@ describe('a cluster that grows, loses machines and is attacked', () => {
     expect(await pageArrives(page)).toBe(true);
   });
 
+  test('the installer accepts the services of a running cluster, so that it can repair and upgrade', async () => {
+    for (const machine of three) {
+      const checked = await machine.exec(['/opt/muster/current/install.sh', '--check'], { reject: false });
+      expect(checked.exitCode, checked.stdout + checked.stderr).toBe(0);
+    }
+  });
+
   test('no request fails and HAProxy is not reloaded while a machine joins, one is drained and undrained, and one is removed', async () => {
     const { balancers, others } = await balancersAndOthers(three, settleMs);
     const livesBefore = await Promise.all(balancers.map(processOf));

@@ -268,3 +268,8 @@ test('a duplicate identity makes the verdict critical', () => {
   expect(verdict.level).toBe('critical');
   expect(verdict.sentence).toContain('another machine, at 10.77.0.77,');
 });
+
+test('if the second node is dead, the advice is to start it', () => {
+  const risk = report(two({ verdict: 'dead' })).risks.find(({ code }) => code === 'one-node');
+  expect(risk?.next).toBe('start b2');
+});

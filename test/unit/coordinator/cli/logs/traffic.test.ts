@@ -34,3 +34,10 @@ test('errors of different clients and releases have one cause', () => {
     'shop: PHP Warning: no $a in a.php on line 3': { count: 2, totalMs: 0, first: '0', last: '1' },
   });
 });
+
+test('uploads of different files that fail have one cause', () => {
+  const warning = (name: string): string =>
+    `move_uploaded_file(uploads/${name}): Failed to open stream: No such file`;
+  const { errors } = trafficOf('site-shop-error', warning('1.txt'), warning('2.txt'));
+  expect([...errors.keys()]).toEqual([`shop: ${warning('').replace('uploads/', '…')}`]);
+});
