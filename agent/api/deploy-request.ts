@@ -75,7 +75,7 @@ export async function answerDeploy(
       now: () => parts.clock.now(),
     };
     const code = await verb({ ...parts, context, application, query }).catch((error: unknown) => {
-      throw forDeveloper(asMusterError(error));
+      throw forDeveloper(asMusterError(error), verb === verbs['POST /rollback']);
     });
     if (code === exitCodes.ok.code) response.end();
   } catch (thrown) {
@@ -88,8 +88,10 @@ export async function answerDeploy(
 }
 
 /** The client cannot run the commands that help an operator. */
-function forDeveloper({ code, message, why, cause }: MusterError): MusterError {
-  const next = 'correct the cause (the path /logs shows the logs), then run the same line again';
+function forDeveloper({ code, message, why, cause }: MusterError, isRollback: boolean): MusterError {
+  const next = isRollback
+    ? 'choose a release at the path /releases, then send POST /rollback?release=RELEASE'
+    : 'correct the cause (the path /logs shows the logs), then run the same line again';
   return new MusterError(code, { what: message, why, next, cause });
 }
 

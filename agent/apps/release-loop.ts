@@ -9,6 +9,7 @@ import { listen } from '../../roles/model/listen.ts';
 import { paths } from '../../roles/model/paths.ts';
 import type { Files, Random } from '../../roles/model/ports.ts';
 import { runnableOn } from '../../roles/model/requirements.ts';
+import { passRestorePoint, restorePoint } from '../../roles/model/restore-point.ts';
 import { applicationFor } from '../../roles/model/rollout.ts';
 import { selfOf, type View } from '../../roles/model/view.ts';
 import { mailFoldersOf } from '../../roles/web/sendmail.ts';
@@ -239,6 +240,7 @@ export class ReleaseLoop {
     const command = release.manifest.release ?? '';
     this.#running.add(application.name);
     try {
+      await passRestorePoint(this.#parts.clock, restorePoint(new Date(release.at)), this.#parts.signal);
       await this.#write(application, { begun: attempt });
       const why = await runCommand(this.#parts, view, { application, release, command });
       // If the end of the agent interrupted the command, the agent reports it after its next start.

@@ -7,6 +7,7 @@ import { emptyDatabase, setPasswords } from '../../roles/db/statements-databases
 import { hashesOf } from '../../roles/model/app-database.ts';
 import { MusterError } from '../../roles/model/errors.ts';
 import type { Clock, Sql } from '../../roles/model/ports.ts';
+import { passRestorePoint, restorePoint } from '../../roles/model/restore-point.ts';
 import type { View } from '../../roles/model/view.ts';
 import { brokenViews, dumpRestored, findRestored, loadStatements } from '../host/restored-database.ts';
 import { dropRestored, restoredMoment } from '../host/restored-server.ts';
@@ -98,7 +99,9 @@ export async function replaceDatabase(parts: ReplaceParts, view: View, database:
   if (restored.hasRoutines && !mayHaveRoutines(view, database)) throw withRoutines(database);
   // A dump that fails in its middle must do so before the live database is deleted.
   for await (const _piece of dumpRestored(database, signal)) signal.throwIfAborted();
-  const [views, begunAt] = [await brokenViews(database, signal), clock.now().toISOString().slice(0, 19)];
+  const views = await brokenViews(database, signal);
+  const before = restorePoint(clock.now());
+  await passRestorePoint(clock, before, signal);
   const primary = view.nodes.find(({ record }) => record.id === view.database?.primary)?.record;
   if (primary === undefined) throw notRestored(database, 'there is no database primary that could take it');
   const ask = async (body?: string): Promise<BackupTask | undefined> => {
@@ -120,7 +123,7 @@ export async function replaceDatabase(parts: ReplaceParts, view: View, database:
   if (task?.state !== 'done') throw new Error(task?.sentence ?? `${primary.name} has restarted`);
   await dropRestored(signal);
   const without = views.length === 0 ? '' : `, without views that did not work (${views.join(', ')})`;
-  return `${database} now has the data of ${moment}${without}; to undo this: muster db restore ${database} --to ${begunAt}Z`;
+  return `${database} now has the data of ${moment}${without}; to undo this: muster db restore ${database} --to ${before.toISOString()}`;
 }
 
 function withRoutines(database: string): MusterError {

@@ -9,6 +9,7 @@ import { applicationOn, servingNodes } from '../../roles/model/application-facts
 import type { Snapshot, Transaction } from '../../roles/model/ports.ts';
 import { notPurgedYet } from '../../roles/model/purging.ts';
 import { redisMemory } from '../../roles/model/redis.ts';
+import { restorePoint } from '../../roles/model/restore-point.ts';
 import { type Rollout, rolloutOf } from '../../roles/model/rollout.ts';
 import type { NodeView, View } from '../../roles/model/view.ts';
 import { decode, encode } from '../store/codec.ts';
@@ -290,5 +291,5 @@ export function ended(application: Application, next: Next, { why, now, rollout 
 function commandNote(application: Application, { release, phase, back }: Next): string {
   const failed = releaseOf(application, release);
   if (back || phase === 'spread' || failed?.manifest.release === undefined) return '';
-  return `. Its release command may have changed the database, so check the site; root can look at the data from before it: muster db restore ${application.name} --to ${failed.at}`;
+  return `. Its release command may have changed the database, so check the site; root can look at the data from before it: muster db restore ${application.name} --to ${restorePoint(new Date(failed.at)).toISOString()}`;
 }
