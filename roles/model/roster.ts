@@ -113,14 +113,14 @@ function hasBrokenDisk(node: NodeView, role: RoleName): boolean {
 }
 
 /**
- * The balancer's check asks only PHP, so it does not notice that the way to the databases has failed. The report of a silent
- * agent is old and does not count. `hasBrokenDisk` judges a failure that comes from the disk.
+ * Whether a web server has failed, or reaches no database. The balancer's check asks only PHP, so it notices neither. Writes alone
+ * do not count: they fail everywhere during a failover. The report of a silent agent is old. `hasBrokenDisk` judges the disk.
  */
 function isFailingWeb(node: NodeView): boolean {
   const { verdict, facts } = node;
-  return (
-    verdict !== 'unmanaged' && facts?.health.web?.state === 'failing' && diskOf(node, 'web')?.state !== 'full'
-  );
+  const { writes, reads } = facts?.details?.web ?? {};
+  const hasFailed = facts?.health.web?.state === 'failing' && diskOf(node, 'web')?.state !== 'full';
+  return verdict !== 'unmanaged' && (hasFailed || (writes === 'down' && reads === 'down'));
 }
 
 /** The weight in force. Undefined for 0, because a file uses weight 0 for a drained server. */

@@ -92,8 +92,11 @@ function hookRisks(view: View): Risk[] {
 function portRisks(view: View): Risk[] {
   return blockedNodes(view).map(({ node: { record }, ports, by }) => {
     const names = by.map((other) => other.record.name).join(', ');
-    const sentence = `${record.name} accepts no connections on ${portsInWords(ports)} from ${names}, although its services are ready: the usual cause is a firewall on ${record.name}.`;
-    return { code: 'ports-blocked', sentence, next: whereToOpen(record.name) };
+    // If only one node cannot connect, the cause may be at either end.
+    const [orSource, atSource] =
+      by.length === 1 ? [` or on ${names}`, `; on ${names}: nft list ruleset`] : ['', ''];
+    const sentence = `${record.name} accepts no connections on ${portsInWords(ports)} from ${names}, although its services are ready: the usual cause is a firewall on ${record.name}${orSource}.`;
+    return { code: 'ports-blocked', sentence, next: `${whereToOpen(record.name)}${atSource}` };
   });
 }
 

@@ -50,6 +50,7 @@ function causeOf(message: string): string {
   return message
     .replace(/^(\[[^\]]*\] )+/, '')
     .replace(/^AH01071: Got error '(PHP message: )?/, '')
+    .replace(/ PID=\d+/, '')
     .replace(/, referer:? .*$/, '')
     .replace(/(\\n|; PHP message: |'$).*/, '')
     .replaceAll(/\/var\/lib\/muster\/apps\/[^/]+\/releases\/[^/]+\//g, '')

@@ -18,6 +18,17 @@ function rowsWritten(ledger: Ledger, count: number): Promise<unknown> {
   });
 }
 
+/** Waits until 30 rows in a row are written at the first attempt. */
+async function noWriteFails(): Promise<void> {
+  const writes = async (): Promise<boolean> => {
+    const ledger = startLedger(shop);
+    await rowsWritten(ledger, 30);
+    expect(await ledger.stop()).toMatchObject({ failed: 0, repeated: 0 });
+    return true;
+  };
+  await eventually('no write fails for a while', writes, { deadlineMs: settleMs });
+}
+
 describe('damage that a restart does not repair', () => {
   let lab: Lab;
   let all: readonly [LabMachine, LabMachine, LabMachine];
@@ -44,23 +55,26 @@ describe('damage that a restart does not repair', () => {
 
   afterAll(async () => lab.close());
 
-  test('a web server that cannot reach the databases gets no visitors', async () => {
+  test('a web server whose HAProxy does not start gets no visitors', async () => {
     const [, , b3] = all;
     await b3.exec(['chmod', '644', '/usr/sbin/haproxy']);
     await b3.exec(['pkill', '-KILL', 'haproxy']);
     await doctorSays(b3, /failed \(exit 203: its program is missing or not executable/);
-    await eventually(
-      'no write fails for a while',
-      async () => {
-        const ledger = startLedger(shop);
-        await rowsWritten(ledger, 30);
-        expect(await ledger.stop()).toMatchObject({ failed: 0, repeated: 0 });
-        return true;
-      },
-      { deadlineMs: settleMs },
-    );
+    await noWriteFails();
     await b3.exec(['chmod', '755', '/usr/sbin/haproxy']);
     await waitForStatus(all, allHealthy(3), settleMs);
+  });
+
+  test('a web server whose firewall blocks the databases gets no visitors', async () => {
+    const [, b2] = all;
+    const chain = 'add chain inet own out { type filter hook output priority 0; }';
+    const rule = 'add rule inet own out ip daddr != 127.0.0.1 tcp dport 3306 drop';
+    await b2.exec(['nft', `add table inet own; ${chain}; ${rule}`]);
+    await doctorSays(b2, /no-reads/);
+    await noWriteFails();
+    await b2.exec(['nft', 'delete table inet own']);
+    await waitForStatus(all, allHealthy(3), settleMs);
+    await waitForCopies(b2, settleMs);
   });
 
   test('the files of the primary are damaged: a replica takes over, and the manual repairs the node', async () => {

@@ -155,7 +155,7 @@ test('a node whose ports are blocked is named in the verdict, with the next comm
   expect(verdict).toMatchObject({ level: 'degraded', sentence: expect.stringMatching(/b2 .*port 8081/) });
   expect(risks[0]).toMatchObject({
     code: 'ports-blocked',
-    next: expect.stringMatching(/^on b2: .*install\.sh --check$/),
+    next: expect.stringMatching(/^on b2: .*install\.sh --check; on b1: nft list ruleset$/),
   });
 });
 

@@ -113,3 +113,15 @@ describe('a web server that reports itself as failing', () => {
     expect(endpoints.map(({ state }) => state)).toEqual(are);
   });
 });
+
+it.each([
+  { reads: 'down', is: 'drain' },
+  { reads: 'up', is: 'ready' },
+])('a web server whose writes are down and whose reads are $reads: $is', ({ reads, is }) => {
+  const health = { web: ready };
+  const view = viewOf(
+    { ordinal: 1, health, details: { web: { writes: 'down', reads } } },
+    { ordinal: 2, health },
+  );
+  expect(rosterOf(view, 'web').endpoints[0]?.state).toBe(is);
+});
