@@ -1,4 +1,5 @@
 import { DumpTranslator, translated } from '../../coordinator/cli/db/import/dump-translator.ts';
+import { restorePoint } from '../../coordinator/decide/restore-point.ts';
 import { BackupTask } from '../../coordinator/protocol/backups.ts';
 import { reportedError } from '../../coordinator/protocol/cluster.ts';
 import type { PeerApi } from '../../coordinator/protocol/peer-client.ts';
@@ -7,11 +8,11 @@ import { emptyDatabase, setPasswords } from '../../roles/db/statements-databases
 import { hashesOf } from '../../roles/model/app-database.ts';
 import { MusterError } from '../../roles/model/errors.ts';
 import type { Clock, Sql } from '../../roles/model/ports.ts';
-import { passRestorePoint, restorePoint } from '../../roles/model/restore-point.ts';
 import type { View } from '../../roles/model/view.ts';
 import { brokenViews, dumpRestored, findRestored, loadStatements } from '../host/restored-database.ts';
 import { dropRestored, restoredMoment } from '../host/restored-server.ts';
 import { hashOf, newPassword } from '../identity/database-password.ts';
+import { passRestorePoint } from '../runtime/pass-restore-point.ts';
 import { reasonOf, type TaskSlot } from './task-slot.ts';
 
 export interface ReplaceParts {

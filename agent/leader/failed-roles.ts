@@ -1,3 +1,4 @@
+import { lightRoles } from '../../coordinator/decide/lost-nodes.ts';
 import type { FailedRole } from '../../coordinator/decide/place-input.ts';
 import type { Clock } from '../../roles/model/ports.ts';
 import type { View } from '../../roles/model/view.ts';
@@ -37,7 +38,7 @@ export class FailedRoles {
   look(view: View): readonly FailedRole[] {
     const nowMs = this.#clock.monotonicMs();
     this.#all = view.nodes.flatMap(({ record, roles, verdict, facts }) =>
-      (['balancer', 'cache'] as const).flatMap((role): Failures[] => {
+      lightRoles.flatMap((role): Failures[] => {
         const { id: node } = record;
         const before = this.#all.find((one) => one.node === node && one.role === role);
         if (!roles.includes(role)) return before === undefined ? [] : [withoutRole(before, nowMs)];

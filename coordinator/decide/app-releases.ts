@@ -9,7 +9,6 @@ import { applicationOn, servingNodes } from '../../roles/model/application-facts
 import type { Snapshot, Transaction } from '../../roles/model/ports.ts';
 import { notPurgedYet } from '../../roles/model/purging.ts';
 import { redisMemory } from '../../roles/model/redis.ts';
-import { restorePoint } from '../../roles/model/restore-point.ts';
 import { type Rollout, rolloutOf } from '../../roles/model/rollout.ts';
 import type { NodeView, View } from '../../roles/model/view.ts';
 import { decode, encode } from '../store/codec.ts';
@@ -18,6 +17,7 @@ import { keyOf } from '../store/keys.ts';
 import { runnerChange } from './app-runner.ts';
 import type { Change } from './change.ts';
 import { sitePurges } from './purge.ts';
+import { restorePoint } from './restore-point.ts';
 import { nextStage, updatedNodes } from './rollout.ts';
 
 /**

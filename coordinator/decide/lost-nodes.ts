@@ -26,9 +26,12 @@ export const copyMinutes = 15;
 /** Nodes whose silence began within this time may have one cause, for example a switch or a power supply. */
 const togetherMs = 60_000;
 
+/** The roles without data. */
+export const lightRoles = ['balancer', 'cache'] as const;
+
 /** Whether other nodes take over a role after seconds: it has no data, and only some nodes have it. */
 export function isLight(role: RoleToPlace): boolean {
-  return role === 'balancer' || role === 'cache';
+  return lightRoles.some((light) => light === role);
 }
 
 /**
@@ -71,7 +74,7 @@ function silentFor(
 
 /** Whether all nodes of one role are lost. */
 function lacksRole(nodes: readonly NodeView[], lost: readonly NodeId[]): boolean {
-  return (['balancer', 'cache'] as const).some((role) => {
+  return lightRoles.some((role) => {
     const carriers = nodes.filter(({ roles }) => roles.includes(role));
     return carriers.length > 0 && carriers.every(({ record }) => lost.includes(record.id));
   });

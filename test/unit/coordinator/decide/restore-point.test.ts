@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { restorePoint } from '../../../../roles/model/restore-point.ts';
+import { restorePoint } from '../../../../coordinator/decide/restore-point.ts';
 
 test.each([
   { at: '2026-01-01T10:00:52.570Z', point: '2026-01-01T10:00:53.000Z' },
