@@ -19,7 +19,8 @@ export class HtaccessFiles {
     if (bytes > mostTextBytes * 4) throw tooLong();
     // The content behind a link is not known, so access to the folder is denied.
     const directives = kind === 'file' ? withoutComments(await text()) : closed;
-    this.#bytes += Buffer.byteLength(directives);
+    // An empty file counts too.
+    this.#bytes += Buffer.byteLength(directives) + htaccessName.length;
     if (this.#bytes > mostTextBytes) throw tooLong();
     this.#texts.set(parentOf(path) ?? '', directives);
   }
@@ -33,11 +34,11 @@ export class HtaccessFiles {
       const target = isWithin(link, [start]) ? follow(link) : 'outside';
       if (typeof target === 'object') ways.set(link, target.path);
     }
+    const waysTo = Map.groupBy(ways.keys(), (way) => ways.get(way));
     const files: Htaccess[] = [];
     let bytes = 0;
     for (const [place, text] of this.#texts) {
-      for (const [way, target] of ways) {
-        if (!isWithin(place, [target])) continue;
+      for (const [way, target] of waysAbove(place, waysTo)) {
         const folder = joined(below(way, start), below(place, target));
         // Each link to a folder repeats its files.
         bytes += Buffer.byteLength(folder + text);
@@ -47,6 +48,16 @@ export class HtaccessFiles {
     }
     return files;
   }
+}
+
+/** Each path that leads to a folder or to one above it, with the folder that it leads to. */
+function* waysAbove(
+  place: string,
+  waysTo: ReadonlyMap<string | undefined, readonly string[]>,
+): Generator<[string, string]> {
+  const above = parentOf(place);
+  if (above !== undefined) yield* waysAbove(above, waysTo);
+  for (const way of waysTo.get(place) ?? []) yield [way, place];
 }
 
 /** What the operator should know about these files, one sentence each. */

@@ -17,9 +17,12 @@ export interface Directive {
 /** The version that all Debian releases have, for `<IfVersion>`. */
 const apacheVersion = 2.4;
 
+/** Real files nest three or four sections. Thousands would exhaust the stack. */
+const deepestSection = 16;
+
 /**
  * The directives of a `.htaccess` file. Conditions that depend only on the server are already decided. Undefined if a
- * section is not closed.
+ * section is not closed, or nested too deeply.
  */
 export function directivesOf(text: string): readonly Directive[] | undefined {
   const open: { readonly start: Directive; readonly body: Directive[] }[] = [];
@@ -29,6 +32,7 @@ export function directivesOf(text: string): readonly Directive[] | undefined {
     if (end === undefined) {
       const directive = directiveOf(plain);
       if (!plain.startsWith('<')) body.push(directive);
+      else if (open.length >= deepestSection) return undefined;
       else {
         open.push({ start: directive, body });
         body = [];
@@ -61,7 +65,7 @@ function* joinedLines(text: string): Generator<string> {
 }
 
 function directiveOf(text: string): Directive {
-  const [, name = '', rest = ''] = /^<?([^\s>]+)\s*(.*?)>?$/.exec(text) ?? [];
+  const [, name = '', rest = ''] = /^<?([^\s>]+)\s*(.*?)>?$/s.exec(text) ?? [];
   const plain = (text.startsWith('<') ? rest : text.slice(name.length)).trim();
   return { name: name.toLowerCase(), text, words: (isLiteral(plain) && readWords(plain, 'conf')) || [] };
 }

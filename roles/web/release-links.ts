@@ -1,6 +1,6 @@
 import type { Application, Release, ReleaseId } from '../model/application.ts';
 import { releasePath } from '../model/application-paths.ts';
-import type { Observed, Question } from '../model/observed.ts';
+import type { Answer, Observed, Question } from '../model/observed.ts';
 import { writablePaths } from './writable-paths.ts';
 
 /** The paths to writable folders, by release. A release without PHP or without writable folders has no entry. */
@@ -8,6 +8,9 @@ export type WritablePaths = Readonly<Record<ReleaseId, readonly string[]>>;
 
 /** Reading 100,000 folders takes some seconds on a disk that has just started. They are read once. */
 const readTimeoutMs = 30_000;
+
+/** Thousands of links take too long for each cycle. A release never changes, so the agent keeps its answer. */
+const known = new WeakMap<Answer, readonly string[]>();
 
 /** Questions for the links of each of these releases that runs PHP and writes files. */
 export function linkQuestions(application: Application, releases: readonly Release[]): [string, Question][] {
@@ -29,11 +32,13 @@ export function writableSeen(
   for (const { id, manifest } of releases.filter(writes)) {
     const answer = observed.answers[nameOf(application, id)];
     if (answer?.ok !== true) return undefined;
-    const links = linksIn(answer.text);
     // A deploy refuses a release with too many paths. If there is one anyway, no PHP runs in it.
-    seen[id] = writablePaths({ root: manifest.public, writable: manifest.writable, links }) ?? [
-      manifest.public,
-    ];
+    const paths = known.get(answer) ??
+      writablePaths({ root: manifest.public, writable: manifest.writable, links: linksIn(answer.text) }) ?? [
+        manifest.public,
+      ];
+    known.set(answer, paths);
+    seen[id] = paths;
   }
   return seen;
 }

@@ -69,7 +69,8 @@ function leadingLinks(
       // A target that cannot be determined counts as writable.
       leading.set(link, undefined);
       reached.push(link);
-    } else byTarget.set(target.path, [...(byTarget.get(target.path) ?? []), link]);
+    } else if (byTarget.has(target.path)) byTarget.get(target.path)?.push(link);
+    else byTarget.set(target.path, [link]);
   }
   // A folder above a writable folder, or above a link that leads to one, also leads there.
   const above = new Set<string>();

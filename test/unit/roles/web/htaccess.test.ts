@@ -169,3 +169,8 @@ it('no .htaccess file can leave its section or add another directive', () => {
     { numRuns: 3_000 },
   );
 });
+
+it('closes a folder whose sections are nested thousands of times', () => {
+  const { notes } = readHtaccess('<a>\n'.repeat(7_000) + '</a>\n'.repeat(7_000));
+  expect(notes).toMatchObject([{ effect: 'closed' }]);
+});
