@@ -77,11 +77,16 @@ export function restartEvents(
     const present = now.services[service.unit];
     if (former === undefined || present?.invocation === undefined || former === present.invocation) return [];
     const ended = present.ended === undefined ? '' : ` (${present.ended})`;
-    if (present.active !== 'active' && before.services[service.unit]?.active !== 'active') {
+    if (isRestarting(present) && isRestarting(before.services[service.unit])) {
       const sentence = `${service.label} ended${ended} before it was ready; its service manager tries again`;
       return [{ kind: 'error', role, id: `${role}.service-not-started`, sentence }];
     }
     const sentence = `${service.label} ended${ended}; its service manager restarted it`;
     return [{ kind: 'healed', role, id: `${role}.service-recovered`, sentence }];
   });
+}
+
+/** Whether a service has ended, and does not run again yet. One that starts for the first time has not ended. */
+function isRestarting(state: Observed['services'][string] | undefined): boolean {
+  return state?.ended !== undefined && state.active !== 'active';
 }

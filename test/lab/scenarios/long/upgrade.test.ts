@@ -73,8 +73,10 @@ describe('upgrades of four nodes under load', () => {
       1,
       ['lab-bad', 'lab-good', 'lab-good', 'lab-good'],
     ]);
-    expect(stderr).toContain('upgrade stops at b2');
+    // The order depends on the roles that the nodes have got.
+    const [first, second] = [...stderr.matchAll(/^(b\d) +new build/gm)].map(([, name]) => name);
+    expect(stderr).toContain(`upgrade stops at ${first}`);
     expect(stderr).toContain('this build starts only on b1');
-    expect(stderr).not.toContain('b3: ');
+    expect(stderr).not.toContain(`${second}: `);
   });
 });
