@@ -5,6 +5,7 @@ import { installDeadlineMs, installFolder, statusOf } from '../../harness/cluste
 import { type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { clusterOf } from '../../harness/join.ts';
 import { putSlowPage, startVisitors, vip } from '../../harness/visitors.ts';
+import { waitForVoters } from '../../harness/voters.ts';
 
 const settleMs = 120_000;
 
@@ -41,6 +42,8 @@ describe('upgrades of four nodes under load', () => {
     lab = await openLab({ machines: 4 });
     four = await clusterOf(lab, 4, { vip, limitTo: 'pages' });
     for (const machine of four) await putSlowPage(machine);
+    // While voters are added, an upgrade refuses to begin.
+    await waitForVoters(four, settleMs);
   });
 
   afterAll(async () => lab.close());
