@@ -1,4 +1,5 @@
 import { MusterError, messageOf } from '../../roles/model/errors.ts';
+import { cutAfter } from '../../roles/model/plain-text.ts';
 import type { Sql } from '../../roles/model/ports.ts';
 import type { SqlConnection } from './sql-connection.ts';
 
@@ -73,5 +74,5 @@ export class SqlSessions implements Sql {
 const shownCharacters = 60;
 
 function shortened(statement: string): string {
-  return statement.length <= shownCharacters ? statement : `${statement.slice(0, shownCharacters)}…`;
+  return cutAfter(statement, shownCharacters);
 }

@@ -1,4 +1,5 @@
 import { Event, type NewEvent } from '../../roles/model/event.ts';
+import { cutAfter } from '../../roles/model/plain-text.ts';
 import type { Clock, Files } from '../../roles/model/ports.ts';
 
 /** The number of events kept in memory for the API: about a week of an ordinary cluster. */
@@ -45,8 +46,7 @@ export class Journal {
    * accepts no writes, callers do not wait for it: a write to a frozen disk fails only after many seconds.
    */
   async tell(telling: NewEvent): Promise<void> {
-    const { sentence: whole } = telling;
-    const sentence = whole.length > longestSentence ? `${whole.slice(0, longestSentence)}…` : whole;
+    const sentence = cutAfter(telling.sentence, longestSentence);
     const event: Event = { sequence: this.#next, at: this.#clock.now().toISOString(), ...telling, sentence };
     this.#next += 1;
     this.#events.push(event);

@@ -16,3 +16,8 @@ export const noncharacter = /\p{Noncharacter_Code_Point}/u;
 
 /** PHP-FPM replaces this word with the name of the pool in variables and PHP settings. No quoting prevents it. */
 export const poolVariable = '$pool';
+
+/** The first `characters` of a text. An ellipsis follows if there are more. */
+export function cutAfter(text: string, characters: number): string {
+  return text.length <= characters ? text : `${text.slice(0, characters)}…`;
+}

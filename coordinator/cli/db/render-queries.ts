@@ -1,3 +1,4 @@
+import { cutAfter } from '../../../roles/model/plain-text.ts';
 import type { SlowQueriesReport } from '../../protocol/databases.ts';
 import { table } from '../render/table.ts';
 import { oneLine, type Paint } from '../render/text.ts';
@@ -42,5 +43,5 @@ export function renderQueries({ servers, queries }: SlowQueriesReport, paint: Pa
 }
 
 function shortened(query: string): string {
-  return query.length <= shownCharacters ? query : `${query.slice(0, shownCharacters)}…`;
+  return cutAfter(query, shownCharacters);
 }

@@ -62,7 +62,9 @@ describe('the journal', () => {
       await journal.tell({ kind: 'info', id, sentence: 'x'.repeat(1_000) });
     expect(files.text(path)?.length).toBeLessThan(500_000);
     const again = await openJournal(files, new FakeClock(), path);
-    expect(again.after(0, 2_000)).toHaveLength(1_100);
+    expect(again.after(0, 2_000).map((event) => event.sequence)).toEqual(
+      Array.from({ length: 1_100 }, (_, index) => index + 1),
+    );
   });
 
   it('keeps events while the disk is full, and writes them later', async () => {
