@@ -73,12 +73,13 @@ final class SessionHandler implements \SessionHandlerInterface, \SessionUpdateTi
             $saved = $this->states($answers);
             $this->copies = $saved + $this->copies;
             $changed = array_filter($answers, fn (array $answer) => in_array($answer['is'], ['NS', 'EX', 'NF'], true));
-            foreach ($this->pool->ask(array_map(fn () => "mg $this->key f c", $changed)) as $name => $now) {
-                // Another request has the session now, because the lock of this one has ended.
-                if ((int) ($now['f'] ?? 0) > $this->version) return false;
+            foreach ($this->pool->ask(array_map(fn () => "mg $this->key v f c", $changed)) as $name => $now) {
+                // Another request has the session now, because the lock of this one has ended. But a slow server may also
+                // have carried out the first try of this write.
+                if ((int) ($now['f'] ?? 0) > $this->version && $now['value'] !== $value) return false;
                 $this->copies[$name] = $now['c'] ?? null;
             }
-        } while ($changed !== []);
+        } while ($changed !== [] || (!$this->pool->isComplete($saved) && $this->pool->retrySlow()));
         if ($this->pool->isComplete($saved)) {
             $others = array_filter(array_diff_key($this->copies, $saved));
             $this->pool->ask(array_map(fn (string $state) => "md $this->key C$state", $others));

@@ -3,17 +3,21 @@
  * memcached's meta commands: `mg` reads, `ms` stores, `md` deletes. `C` is the state that an item must still have, `F` a
  * number that is stored with it: the version of the session, and `T` the time until it is deleted.
  */
-export const poolCode = String.raw`/** One memcached. After a failure, the same request does not ask it again. */
+export const poolCode = String.raw`/** One memcached. After a failure, the same request does not ask it again, except after 'retryIfSlow'. */
 final class CacheServer
 {
     /** Within one network, a server answers in less than 1 ms. */
     private const CONNECT_SECONDS = 0.2;
     private const ANSWER_MICROSECONDS = 400_000;
+    /** The time for a second try. A machine that is silent for longer leaves the list of servers. */
+    private const RETRY_MICROSECONDS = 2_000_000;
 
     /** @var resource|false|null null before the first command, false after a failure */
     private $stream = null;
     /** The number of commands without an answer. */
     private int $open = 0;
+    private bool $hasConnected = false;
+    private bool $isRetried = false;
 
     /** @param string $name the host name and the port */
     public function __construct(private readonly string $name)
@@ -25,7 +29,9 @@ final class CacheServer
     {
         if ($this->stream === null) {
             $this->stream = @stream_socket_client("tcp://$this->name", $code, $why, self::CONNECT_SECONDS);
-            if ($this->stream) stream_set_timeout($this->stream, 0, self::ANSWER_MICROSECONDS);
+            $this->hasConnected = $this->stream !== false;
+            $microseconds = $this->isRetried ? self::RETRY_MICROSECONDS : self::ANSWER_MICROSECONDS;
+            if ($this->stream) stream_set_timeout($this->stream, 0, $microseconds);
         }
         $this->open = count($commands);
         $text = implode("\r\n", $commands) . "\r\n";
@@ -47,6 +53,17 @@ final class CacheServer
         return $this->stream === false;
     }
 
+    /**
+     * Allows a second try with more time, if the server accepted the connection and then did not answer. Its machine is
+     * probably overloaded, and it still has its sessions. Returns whether there is such a try.
+     */
+    public function retryIfSlow(): bool
+    {
+        if (!$this->hasFailed() || !$this->hasConnected || $this->isRetried) return false;
+        [$this->stream, $this->isRetried] = [null, true];
+        return true;
+    }
+
     /** Returns the names of all sessions on this server, null if it does not answer, or false if its crawler is busy. */
     public function keys(int $tries = 20): array|false|null
     {
@@ -62,6 +79,7 @@ final class CacheServer
             if (!str_starts_with((string) $line, 'key=')) $this->stream = false;
             elseif (preg_match('/^key=([0-9a-f]{64}) /', $line, $found) === 1) $keys[] = $found[1];
         }
+        if ($this->retryIfSlow()) return $this->keys($tries);
         return $this->stream ? $keys : null;
     }
 
@@ -153,6 +171,12 @@ final class CachePool
         return $this->isComplete(array_filter($this->servers, fn (CacheServer $server) => $server->hasFailed()));
     }
 
+    /** Allows a second try for each slow server. Returns whether there is one. */
+    public function retrySlow(): bool
+    {
+        return array_filter($this->servers, fn (CacheServer $server) => $server->retryIfSlow()) !== [];
+    }
+
     /** Whether these are as many copies as a session should have. */
     public function isComplete(array $copies): bool
     {
@@ -179,7 +203,10 @@ final class CachePool
             $copies += $read(array_diff(array_keys($this->servers), $places));
         }
         uasort($copies, fn (array $a, array $b) => (int) $b['f'] <=> (int) $a['f']);
-        return $copies;
+        $newest = array_keys(array_column($copies, 'f'), reset($copies)['f'] ?? null, true);
+        // A slow server may have the only copy of the newest version. 'before' is not sent to it: it would confirm a lock that
+        // the server has set too late, and that no request removes.
+        return !$this->isComplete($newest) && $this->retrySlow() ? $this->copies($key, $places) : $copies;
     }
 
     /** Reads an item that a former version of muster stored. Returns the value that is valid for the longest time. */

@@ -13,9 +13,11 @@ ini_set('memcached.sess_prefix', 'app.shop.');
 const MIB = 1024 * 1024;
 $servers = [new Server(21221), new Server(21222), new Server(21223)];
 
-function handler(string $key = 'a', array $webs = ['here', 'there'], int $from = 0): SessionHandler
+/** @param list<int> $only the servers in the list of this web server */
+function handler(string $key = 'a', array $webs = ['here', 'there'], int $from = 0, array $only = [0, 1, 2]): SessionHandler
 {
-    return new SessionHandler(poolOf($GLOBALS['servers']), str_repeat($key, 32), $webs, $from);
+    $pool = poolOf(array_map(fn (int $at) => $GLOBALS['servers'][$at], $only));
+    return new SessionHandler($pool, str_repeat($key, 32), $webs, $from);
 }
 
 /** One request: returns what it finds, and stores something else. */
@@ -92,6 +94,39 @@ $rules = [
         $isRefused = request('one') === false && handler()->validateId('one');
         foreach ($holders as $one) $one->signal(SIGCONT);
         return count($holders) === 2 && $isRefused && request('one') === 'first';
+    },
+    'a slow server with the only copy is waited for' => function () use ($servers) {
+        request('alone', 'kept', handler(only: [0]));
+        $found = $servers[0]->slowFor(2, fn () => request('alone', 'next', handler(only: [0, 1])));
+        return $found === 'kept' && request('alone') === 'next';
+    },
+    'a slow server with the only copy keeps the id valid' => function () use ($servers) {
+        request('valid', 'kept', handler(only: [0]));
+        return $servers[0]->slowFor(2, fn () => handler(only: [0, 1])->validateId('valid'));
+    },
+    'an old copy is not used while the server with the new one is slow' => function () use ($servers) {
+        request('stale', 'old', handler(only: [0, 1]));
+        request('stale', 'new', handler(only: [0]));
+        return $servers[0]->slowFor(2, fn () => request('stale', null, handler(only: [0, 1]))) === 'new';
+    },
+    'a write waits for a slow server if no other one can take the second copy' => function () use ($nameOf, $servers) {
+        request('twice', 'old', handler(only: [0, 1]));
+        $handler = handler(only: [0, 1]);
+        $handler->read('twice');
+        // The first command must fail, or the server would carry it out late.
+        poolOf([$servers[0]])->ask(["127.0.0.1:{$servers[0]->port}" => 'md ' . $nameOf('twice')]);
+        $isStored = $servers[0]->slowFor(1, fn () => $handler->write('twice', 'both')) && $handler->close();
+        return $isStored && request('twice', null, handler(only: [0])) === 'both';
+    },
+    'a write is not refused because a slow server has carried it out late' => function () use ($servers) {
+        $handler = handler(only: [0, 1]);
+        $handler->read('late');
+        return $servers[0]->slowFor(1, fn () => $handler->write('late', 'own')) && $handler->close();
+    },
+    'the sessions of a slow server get their second copy' => function () use ($servers) {
+        request('idle', 'kept', handler(only: [0]));
+        $isDone = $servers[0]->slowFor(2, fn () => poolOf([$servers[0], $servers[1]])->restoreCopies());
+        return $isDone && request('idle', null, handler(only: [1])) === 'kept';
     },
     'a request of a dead machine does not block the session' => function () {
         handler(webs: ['dead'])->read('six');

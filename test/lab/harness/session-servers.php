@@ -26,6 +26,26 @@ final class Server
         proc_terminate($this->process, $signal);
         if ($signal === SIGKILL) proc_close($this->process);
     }
+
+    /** Runs 'work' while the server is slow: it answers nothing until this many new connections wait for it. */
+    public function slowFor(int $connections, Closure $work): mixed
+    {
+        $this->signal(SIGSTOP);
+        while (!proc_get_status($this->process)['stopped']) usleep(1_000);
+        $watcher = pcntl_fork();
+        while ($watcher === 0) {
+            // For a listening socket (state 0A), the second queue is the number of connections that wait.
+            $line = sprintf('/:%04X 00000000:0000 0A \w+:(\w+)/', $this->port);
+            preg_match($line, file_get_contents('/proc/net/tcp'), $found);
+            if (hexdec($found[1]) >= $connections) $this->signal(SIGCONT);
+            usleep(1_000);
+        }
+        $result = $work();
+        posix_kill($watcher, SIGKILL);
+        pcntl_waitpid($watcher, $status);
+        $this->signal(SIGCONT);
+        return $result;
+    }
 }
 
 /** @param list<Server> $servers */

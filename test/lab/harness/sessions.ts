@@ -62,7 +62,10 @@ export class Session {
     });
     this.#cookie = headers['set-cookie']?.[0]?.split(';')[0] ?? this.#cookie;
     const visits = Number(text);
-    if (visits <= this.#visits) this.#lost += 1;
+    if (visits <= this.#visits) {
+      this.#lost += 1;
+      process.stderr.write(`      a session had counted ${this.#visits} visits, and now says ${visits}\n`);
+    }
     this.#visits = visits;
   }
 
