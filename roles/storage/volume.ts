@@ -74,12 +74,16 @@ export function poolSeen(answer: Answer | undefined): {
  * needs two of them (`quorum-type`). Clients cache sizes and times for a minute, and drop them when another client
  * changes them (`cache-invalidation`). Small files gain most. The search for changes that a copy has missed runs
  * every minute, not every ten. When files move to new space, applications come first (`rebal-throttle`).
+ *
+ * The kernel of each client checks the permissions. The bricks must not check them again (`features.acl`): a new copy of a
+ * file belongs to root until its content is complete. Two new bricks would refuse the application its own files meanwhile.
  */
 export const volumeOptions = {
   'network.ping-timeout': '5',
   'cluster.quorum-type': 'auto',
   'cluster.heal-timeout': '60',
   'cluster.rebal-throttle': 'lazy',
+  'features.acl': 'off',
   'features.cache-invalidation': 'on',
   'features.cache-invalidation-timeout': '60',
   'performance.cache-invalidation': 'on',

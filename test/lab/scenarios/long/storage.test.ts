@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { healingRisk } from '../../../../roles/model/storage.ts';
 import { type StatusCheck, waitForStatus } from '../../harness/agreement.ts';
 import { install, statusOf, waitUntilHealthy } from '../../harness/cluster.ts';
 import { type Ledger, startWriting } from '../../harness/file-ledger.ts';
@@ -32,10 +33,23 @@ async function parts(machine: LabMachine): Promise<number> {
   return stdout.match(/^Brick\d+:/gm)?.length ?? 0;
 }
 
-const copiesAre = (machine: LabMachine, count: number): Promise<true> =>
-  eventually(`the volume has ${count} bricks`, async () => (await parts(machine)) === count || undefined, {
-    deadlineMs: settleMs,
+/** GlusterFS refuses the command while it carries out another one. */
+const setHealing = (machine: LabMachine, word: 'enable' | 'disable'): Promise<unknown> =>
+  eventually(`healing is ${word}d`, () => machine.exec(['gluster', 'volume', 'heal', 'muster', word]), {
+    deadlineMs: stallMs,
   });
+
+/** A command that runs a script in the folder of the uploads. */
+const inUploads = (user: string, script: string): [string, ...string[]] => [
+  'runuser',
+  `--user=${user}`,
+  '--',
+  'env',
+  `--chdir=${shared}/uploads`,
+  'sh',
+  '-c',
+  script,
+];
 
 describe('common files over GlusterFS', () => {
   let lab: Lab;
@@ -77,9 +91,34 @@ describe('common files over GlusterFS', () => {
     expect(await b1.readFile(`${shared}/second`)).toBe('second\n');
   });
 
-  test('a third node joins: every file has three copies, and none is lost', async () => {
+  test('a third node joins: an application uses its private files before they are copied', async () => {
+    const fill = 'umask 077; mkdir -p a/b/c; for i in $(seq 100); do echo x | tee a/$i a/b/$i a/b/c/$i; done';
+    await b1.exec(inUploads('www-data', fill));
+    let wasCalledSafe = false;
     await join(b3, await tokenOn(b1));
-    await copiesAre(b1, 3);
+    await eventually(
+      'the volume has three bricks',
+      async () => {
+        const hasRisk = (await risksOn(b1)).some((code) => code === 'one-copy' || code === healingRisk);
+        const hasThree = (await parts(b1)) === 3;
+        wasCalledSafe ||= !hasRisk && !hasThree;
+        return hasThree;
+      },
+      { deadlineMs: settleMs },
+    );
+    // With many files, the copies need hours.
+    await setHealing(b1, 'disable');
+    try {
+      const use = inUploads('www-data', 'cat a/b/c/* && echo x > a/b/c/new');
+      await eventually('the files can be used', () => b1.exec(use), { deadlineMs: stallMs });
+      expect((await b1.exec(inUploads('nobody', 'cat a/1'), { reject: false })).stderr).toContain('denied');
+    } finally {
+      await setHealing(b1, 'enable');
+    }
+    expect(wasCalledSafe).toBe(false);
+  });
+
+  test('every file gets three copies, and none is lost', async () => {
     await waitForStatus([b1, b2, b3], allReady(3), settleMs);
     const written = await ledger.stop();
     expect(written.names.length).toBeGreaterThan(100);
