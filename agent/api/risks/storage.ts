@@ -8,6 +8,7 @@ import { isReachable, type NodeView, nameOf, type View } from '../../../roles/mo
 import { howToProvide, missingOn, whyNoVolume } from '../../../roles/model/volume-needs.ts';
 import { withoutNfs } from '../../../roles/storage/nfs.ts';
 import { storageSettingsOf } from '../../../roles/storage/settings.ts';
+import { rowOf } from '../../../roles/storage/volume.ts';
 
 /** Returns the risks for the common files, worst first. */
 export function storageRisks(view: View): Risk[] {
@@ -22,7 +23,7 @@ export function storageRisks(view: View): Risk[] {
     ...noNfs(view, storage),
     ...noFuse(members, storage),
     ...(eligible(view).length > 1 ? [...notShared(view, storage), ...oneCopy(view, storage)] : []),
-    ...incomplete(bricks),
+    ...incomplete(storage, bricks),
     ...notXfs(bricks),
   ];
 }
@@ -145,12 +146,21 @@ function oneCopy(view: View, storage: StorageView): Risk[] {
 }
 
 /** Each node says how many files the other copies miss. A file that misses on several of them is counted once. */
-function incomplete(holders: readonly (NodeView | undefined)[]): Risk[] {
+function incomplete(storage: StorageView, holders: readonly (NodeView | undefined)[]): Risk[] {
+  const next = 'wait, and stop no storage node meanwhile';
+  if (holders.length >= copies && holders.some((node) => hasFormerVolume(storage, node)))
+    return [{ code: healingRisk, sentence: 'New copies of the common files are being set up.', next }];
   const behind = holders.filter((node) => node?.facts?.details?.storage?.['backlog'] === 'some');
   if (behind.length === 0) return [];
   const files = Math.max(1, ...behind.map((node) => Number(node?.facts?.details?.storage?.['missing'] ?? 1)));
   const sentence = `Some copies of the common files lack changes from ${namesOf(behind)}; GlusterFS is copying them (files left: about ${String(files)}).`;
-  return [{ code: healingRisk, sentence, next: 'wait, and stop no storage node meanwhile' }];
+  return [{ code: healingRisk, sentence, next }];
+}
+
+/** The decision names new copies some seconds before they exist. Until then, no node reports that they lack files. */
+function hasFormerVolume({ bricks }: StorageView, node: NodeView | undefined): boolean {
+  const said = node?.facts?.details?.storage;
+  return !isDown(node) && said?.['glusterd'] === 'runs' && said['row'] !== rowOf(bricks);
 }
 
 /** GlusterFS is made for XFS. Other file systems store fewer attributes with a file and are slower. */

@@ -82,7 +82,8 @@ function ledger(int $port): void
     foreach (connect($port)->query('SELECT name FROM entries ORDER BY name') as [$name]) {
         echo "entry $name\n";
     }
-    foreach (glob(uploads() . '/*') as $path) {
+    // glob() would take a folder that cannot be read for an empty one.
+    foreach (new FilesystemIterator(uploads(), FilesystemIterator::CURRENT_AS_PATHNAME | FilesystemIterator::SKIP_DOTS) as $path) {
         if (!str_ends_with($path, '.part')) {
             echo 'upload ', basename($path), ' ', hash_file('sha256', $path), "\n";
         }

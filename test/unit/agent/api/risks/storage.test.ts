@@ -3,6 +3,7 @@ import { storageRisks } from '../../../../../agent/api/risks/storage.ts';
 import type { Facts } from '../../../../../roles/model/facts.ts';
 import type { StorageView } from '../../../../../roles/model/storage.ts';
 import type { NodeView, View } from '../../../../../roles/model/view.ts';
+import { rowOf } from '../../../../../roles/storage/volume.ts';
 import { nodeOf, recordOf, viewOf } from '../../../../support/sketches.ts';
 
 const ids = (...ordinals: readonly number[]): string[] => ordinals.map((ordinal) => recordOf(ordinal).id);
@@ -21,6 +22,11 @@ function node(
   const made = nodeOf({ ordinal, verdict, roles: ['web', 'storage'] });
   return made.facts === undefined ? made : { ...made, facts: { ...made.facts, details } };
 }
+
+/** The details of a node whose GlusterFS knows a volume on these nodes. */
+const knows = (...bricks: readonly number[]): Facts['details'] => ({
+  storage: { glusterd: 'runs', row: rowOf(ids(...bricks)), backlog: 'none' },
+});
 
 const codes = (storage: StorageView | undefined, ...nodes: readonly NodeView[]): string[] => {
   const view: View = { ...viewOf({ ordinal: 1 }), nodes, ...(storage === undefined ? {} : { storage }) };
@@ -48,7 +54,21 @@ describe('the risks for the common files', () => {
       is: codes(volume(1), node(1), node(2, { node: { 'no-fuse': 'yes' } })),
       risks: ['no-fuse', 'one-copy'],
     },
-    { what: 'three complete copies', is: codes(volume(1, 2, 3), node(1), node(2), node(3)), risks: [] },
+    {
+      what: 'three complete copies',
+      is: codes(volume(1, 2, 3), ...[1, 2, 3].map((ordinal) => node(ordinal, knows(1, 2, 3)))),
+      risks: [],
+    },
+    {
+      what: 'three copies are decided, and the volume still has one',
+      is: codes(volume(1, 2, 3), ...[1, 2, 3].map((ordinal) => node(ordinal, knows(1)))),
+      risks: ['copies-behind'],
+    },
+    {
+      what: 'the node with the files has not yet said what the new copies lack',
+      is: codes(volume(1, 2, 3), node(1, knows(1)), node(2, knows(1, 2, 3)), node(3, knows(1, 2, 3))),
+      risks: ['copies-behind'],
+    },
     {
       what: 'one of three copies is down, and another has changes that it lacks',
       is: codes(
