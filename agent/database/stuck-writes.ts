@@ -3,7 +3,7 @@ import { withoutAckers } from '../../roles/db/task-steps.ts';
 import { GtidPosition } from '../../roles/model/database.ts';
 import { includesLast } from '../../roles/model/gtid.ts';
 import type { Sql } from '../../roles/model/ports.ts';
-import { nameOf, type View } from '../../roles/model/view.ts';
+import { isReachable, nameOf, type View } from '../../roles/model/view.ts';
 import type { Gate } from '../reconcile/sql-gate.ts';
 import type { Journal } from '../runtime/journal.ts';
 import type { Servers } from './servers.ts';
@@ -12,7 +12,7 @@ export interface StuckParts {
   readonly view: () => View | undefined;
   readonly sql: Sql;
   readonly gate: Pick<Gate, 'carryOut'>;
-  readonly servers: Pick<Servers, 'all'>;
+  readonly servers: Pick<Servers, 'look'>;
   readonly journal: Pick<Journal, 'tell'>;
 }
 
@@ -33,10 +33,12 @@ export async function freeStuckWrites({ view, sql, gate, servers, journal }: Stu
   // The role's cycle does the same, but a waiting change of an account locks the tables that the cycle reads first.
   if (ackers.length === 0) return now.confirmed === true && gate.carryOut(withoutAckers(epoch));
   const position = await positionOf(sql);
-  const reports = await servers.all();
-  const holder = reports.find(({ node, receives, received }) => {
-    return ackers.includes(node) && receives === true && includesLast(received ?? '', position);
-  });
+  // The other servers would only delay this: that of the primary does not answer while a change of an account waits.
+  const asked = now.nodes.filter((node) => ackers.includes(node.record.id) && isReachable(node));
+  const reports = await Promise.all(
+    asked.map(({ record }) => servers.look(record.id).catch(() => undefined)),
+  );
+  const holder = reports.find((one) => one?.receives === true && includesLast(one.received ?? '', position));
   if (holder === undefined) return false;
   await sql.run([endWaits(position)], timeoutMs);
   const sentence = `writes continue: they waited for an acknowledgement from ${nameOf(now, holder.node)}, which has received them but reconnected before it acknowledged them`;

@@ -7,6 +7,7 @@ import type { DatabaseDecision } from '../../../../roles/model/database.ts';
 import { recordOf, viewOf } from '../../../support/sketches.ts';
 
 const [first, second, third] = [recordOf(1).id, recordOf(2).id, recordOf(3).id];
+const lost = recordOf(4).id;
 const position = '0-1-682';
 const since = '2026-01-01T00:00:00.000Z';
 const decision: DatabaseDecision = { primary: first, since, ackers: [second] };
@@ -22,7 +23,7 @@ async function free(
   const [events, ran]: [string[], string[]] = [[], []];
   const freed = await freeStuckWrites({
     view: () => ({
-      ...viewOf({ ordinal: 1 }, { ordinal: 2 }),
+      ...viewOf({ ordinal: 1 }, { ordinal: 2 }, { ordinal: 3 }, { ordinal: 4, verdict: 'unreachable' }),
       ...(confirmed ? { confirmed } : {}),
       database: { ...database, epoch: 9 },
     }),
@@ -33,7 +34,12 @@ async function free(
       },
     },
     gate: { carryOut: async ({ statements }) => ran.push(...statements) > 0 },
-    servers: { all: async () => reports },
+    servers: {
+      look: async (node) => {
+        if (node === first || node === lost) return new Promise(() => undefined);
+        return reports.find((one) => one.node === node) ?? Promise.reject(new Error('no answer'));
+      },
+    },
     journal: { tell: async ({ id }) => void events.push(id) },
   });
   return { freed, events, ran };
@@ -46,6 +52,12 @@ describe('writes that wait for an acknowledgement', () => {
     expect(events).toEqual(['db.stuck-writes-freed']);
   });
 
+  it('continue without an answer of the primary itself, or of an acker that is down', async () => {
+    expect(await free([report(second)], { ...decision, ackers: [lost, second] })).toMatchObject({
+      freed: true,
+    });
+  });
+
   it.each([
     { while: 'the acker has not received all of them', reports: [report(second, { received: '0-1-681' })] },
     {
@@ -55,6 +67,7 @@ describe('writes that wait for an acknowledgement', () => {
     { while: 'the acker follows another primary', reports: [report(second, { received: '0-4098-690' })] },
     { while: 'only another replica has them', reports: [report(third)] },
     { while: 'no replica answers', reports: [report(second, { serves: 'silent', receives: undefined })] },
+    { while: 'the agent of the acker does not answer', reports: [] },
   ])('keep waiting if $while', async ({ reports }) => {
     expect(await free(reports)).toEqual({ freed: false, events: [], ran: [] });
   });
