@@ -86,10 +86,12 @@ class Demo {
     );
     for (const plug of plugsOf(seed)) await this.#pull(lab, plug);
     this.#print('The shop closes. muster backup now; the backup is copied away from the cluster.');
-    await muster(b1, 'backup', 'now');
+    await b1.exec(['muster', 'backup', 'now'], { timeoutMs: deadlineMs });
+    const { stdout: key } = await muster(b1, 'backup', 'key', '--json');
+    // An agent adds to the backups every 40 s. They must not change while they are copied.
+    await Promise.all(lab.machines.map((machine) => machine.exec(['systemctl', 'stop', 'muster'])));
     await b1.get(innerTarget, backup);
-    return (JSON.parse((await muster(b1, 'backup', 'key', '--json')).stdout) as { password: string })
-      .password;
+    return (JSON.parse(key) as { password: string }).password;
   }
 
   /** The pauses include the return of the machine. */
