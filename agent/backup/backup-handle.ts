@@ -10,6 +10,7 @@ import { dumpRestored } from '../host/restored-database.ts';
 import { systemSql } from '../host/sql.ts';
 import type { Backups } from './backups.ts';
 import { beginLoad } from './replace.ts';
+import { longestListingMs } from './repository.ts';
 
 export interface BackupHandleParts {
   readonly signal: AbortSignal;
@@ -18,8 +19,8 @@ export interface BackupHandleParts {
   readonly view: () => View | undefined;
 }
 
-/** A distant server needs some seconds to list the copies. */
-const deadlineMs = 50_000;
+/** The other node answers first, so that a slow target does not look like a failed node. */
+const deadlineMs = longestListingMs + 10_000;
 
 /** The API's access to the backups. */
 export function backupHandle({ signal, backups, source, view }: BackupHandleParts): BackupsHandle {

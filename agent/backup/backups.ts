@@ -14,7 +14,13 @@ import { paths } from '../../roles/model/paths.ts';
 import type { Random } from '../../roles/model/ports.ts';
 import { jsonOf } from '../../roles/model/text.ts';
 import { nameOf, type View } from '../../roles/model/view.ts';
-import { listCopies, openRepository, type Repository, runRestic } from '../host/restic.ts';
+import {
+  LockedError,
+  listCopies,
+  openRepository,
+  type Repository,
+  removeStaleLocks,
+} from '../host/restic.ts';
 import { findRestored } from '../host/restored-database.ts';
 import {
   checkRestored,
@@ -30,10 +36,11 @@ import { startLoop } from '../runtime/loop.ts';
 import { Problems } from '../runtime/problems.ts';
 import { Serial } from '../runtime/serial-queue.ts';
 import { type CopyParts, copyDatabases, copyFiles, copyLog, forgetCopies } from './copy.ts';
+import { removeOwnLocks, whenUnlocked } from './locks.ts';
 import { notRestored, replaceDatabase } from './replace.ts';
-import { copiesIn, type RepositoryParts, repositoryOf, setCredentials } from './repository.ts';
+import { copiesIn, type RepositoryParts, repositoryOf, setCredentials, troubleOf } from './repository.ts';
 import { restoreDatabases } from './restore.ts';
-import { reasonOf, TaskSlot } from './task-slot.ts';
+import { reasonOf, TaskSlot, taskNames } from './task-slot.ts';
 
 export interface BackupParts extends CopyParts, RepositoryParts {
   readonly random: Random;
@@ -56,14 +63,6 @@ const checkPath = `${paths.state}/backup-check.json`;
 
 /** The two kinds of copies: of the binary logs, all the time; and of everything, each night. */
 type Part = 'log' | 'data';
-
-const taskNames: Readonly<Record<BackupRequest['does'], string>> = {
-  copy: 'the backup',
-  verify: 'the check of the last backup',
-  restore: 'the restore',
-  replace: 'the replacement of a database',
-  credentials: 'the change of the credentials',
-};
 
 /** Whether a restore has ended earlier than the time between two copies of the logs explains. */
 const isShort = (reached: Date, wanted: Date): boolean =>
@@ -91,6 +90,7 @@ export class Backups {
   #hourlyMs = Number.NEGATIVE_INFINITY;
   /** How long the last copy of the common files took. */
   #filesMs = 0;
+  #mayHaveLocks = true;
 
   constructor(parts: BackupParts) {
     this.#parts = parts;
@@ -121,7 +121,7 @@ export class Backups {
         run: async () => {
           const view = this.#parts.view();
           if (view !== undefined && backupNode(view)?.record.id === view.self) await run(view);
-          else this.#rest();
+          else await this.#rest(part, view);
           return false;
         },
         onError: (error) => this.#failed(part, error),
@@ -135,9 +135,7 @@ export class Backups {
   async report(): Promise<BackupsReport> {
     const view = this.#view();
     const target = backupSettingsOf(view).target ?? innerTarget;
-    const trouble = await this.#repository(view)
-      .then((repository) => this.#list(repository))
-      .then(() => undefined, reasonOf);
+    const trouble = await troubleOf(this.#repository(view).then((repository) => this.#list(repository)));
     const [task, check, restored] = [this.#task.last(), this.#check.last(), await restoredMoment()];
     return {
       schemaVersion,
@@ -208,9 +206,12 @@ export class Backups {
   }
 
   async #copyAll(repository: Repository, view: View): Promise<void> {
-    await copyDatabases(this.#parts, repository);
-    await this.#copyFiles(repository);
-    await this.#forget(repository, view, true);
+    await whenUnlocked(this.#parts, () => copyDatabases(this.#parts, repository));
+    await whenUnlocked(this.#parts, () => this.#copyFiles(repository));
+    await this.#forget(repository, view, true).catch((error: unknown) => {
+      // The backup is complete. The hourly turn deletes old copies too, and reports a lock that stays.
+      if (!(error instanceof LockedError)) throw error;
+    });
     await this.#list(repository);
     this.#works('data');
   }
@@ -283,12 +284,13 @@ export class Backups {
   /** Opens the target if it is a new one. */
   async #repository(view: View): Promise<Repository> {
     const repository = await repositoryOf(this.#parts, view);
+    this.#mayHaveLocks = true;
     // Two programs that create the same repository at once would damage it.
     await this.#queue.run('open', async () => {
       if (this.#opened === repository.target) return;
       await openRepository(repository, this.#parts.signal);
       // An agent that was killed may have left a lock.
-      await runRestic(repository, ['unlock', '--quiet'], this.#parts.signal);
+      await removeStaleLocks(repository, this.#parts.signal);
       await this.#list(repository);
       this.#opened = repository.target;
     });
@@ -306,11 +308,13 @@ export class Backups {
   }
 
   /** Another node makes the backups now. */
-  #rest(): void {
+  async #rest(part: Part, view: View | undefined): Promise<void> {
     this.#opened = undefined;
     this.#failures.clear();
     this.#troubles.clear();
     this.#problems.over();
+    if (part === 'data' && this.#mayHaveLocks)
+      this.#mayHaveLocks = !(await this.#queue.run('work', () => removeOwnLocks(this.#parts, view)));
   }
 
   #works(part: Part): void {

@@ -16,6 +16,8 @@ import { parseMountPoints } from '../host/mounts.ts';
 import type { Listed, Repository } from '../host/restic.ts';
 import { openFields } from '../identity/secrets/open.ts';
 import { secretChange } from '../identity/secrets/put.ts';
+import { unlessAborted } from '../runtime/aborted.ts';
+import { reasonOf } from './task-slot.ts';
 
 export interface RepositoryParts {
   readonly files: Files;
@@ -136,6 +138,19 @@ function noPassword(): MusterError {
     why: 'this node does not know their password yet',
     next: 'muster status, in a few seconds',
   });
+}
+
+/** A distant server needs some seconds to list the copies. */
+export const longestListingMs = 40_000;
+
+/** Why the copies cannot be listed now. Undefined if the listing succeeds in time. */
+export async function troubleOf(listing: Promise<void>): Promise<string | undefined> {
+  const late = AbortSignal.timeout(longestListingMs);
+  const trouble = await unlessAborted(
+    late,
+    listing.then(() => undefined, reasonOf),
+  );
+  return late.aborted ? `the target did not answer within ${String(longestListingMs / 1_000)} s` : trouble;
 }
 
 /** The copies that muster made, from restic's list. */

@@ -2,7 +2,7 @@ import { logsBetween, restoreSources } from '../../coordinator/decide/backups.ts
 import type { Copy } from '../../coordinator/protocol/backups.ts';
 import { dataDirectory } from '../../roles/db/service.ts';
 import { MusterError } from '../../roles/model/errors.ts';
-import { dumpFile, type Repository, runRestic } from '../host/restic.ts';
+import { dumpFile, extractFiles, type Repository } from '../host/restic.ts';
 import { applyLogs, restoredLogs, startRestored, unpackRestored } from '../host/restored-server.ts';
 import { databasesFile } from './copy.ts';
 
@@ -24,8 +24,8 @@ export async function restoreDatabases(
     if (log === undefined) return endedAt;
     // The names of the logs differ between nodes.
     const names = log.node === databases.node ? logsBetween(first, log.end) : ['binlog.*'];
-    const words = names.flatMap((name) => ['--include', `${dataDirectory}/${name}`]);
-    await runRestic(repository, ['restore', log.id, '--target', restoredLogs, ...words], signal);
+    const patterns = names.map((name) => `${dataDirectory}/${name}`);
+    await extractFiles(repository, { copy: log.id, patterns, to: restoredLogs }, signal);
     const applied = await applyLogs(position, log.end, to, signal);
     const reachedMs = Math.min(applied.getTime(), new Date(log.at).getTime());
     return new Date(Math.max(reachedMs, endedAt.getTime()));

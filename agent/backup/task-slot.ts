@@ -1,6 +1,15 @@
-import type { BackupTask } from '../../coordinator/protocol/backups.ts';
+import type { BackupRequest, BackupTask } from '../../coordinator/protocol/backups.ts';
 import { MusterError, messageOf } from '../../roles/model/errors.ts';
 import type { Clock } from '../../roles/model/ports.ts';
+
+/** What messages call each task. */
+export const taskNames: Readonly<Record<BackupRequest['does'], string>> = {
+  copy: 'the backup',
+  verify: 'the check of the last backup',
+  restore: 'the restore',
+  replace: 'the replacement of a database',
+  credentials: 'the change of the credentials',
+};
 
 /** Runs one task at a time, and keeps the state of the last one. */
 export class TaskSlot {

@@ -38,6 +38,17 @@ const harmless = {
   line: /^(?!Fatal).*(no such file or directory|file name too long|does not exist, skipping|at least one source file could not be read)$/,
 };
 
+/** The `command-failed` of a restic that did nothing, because another one has locked the repository. */
+export class LockedError extends MusterError {
+  constructor(what: string) {
+    super('command-failed', {
+      what,
+      why: 'another restic has locked the backups; it still runs, or its machine has failed',
+      next: 'muster docs operations, section "The backups are locked"',
+    });
+  }
+}
+
 /** Runs restic. Returns what it prints. With `source`, restic stores these data. Throws `command-failed`. */
 export function runRestic(
   repository: Repository,
@@ -57,6 +68,7 @@ export function runRestic(
 
 function withAdvice(error: unknown, { target }: Repository): unknown {
   if (!(error instanceof MusterError)) return error;
+  if (/already locked|remove stale locks/.test(error.why)) return new LockedError(error.message);
   const advice = [
     [/"ssh": executable file not found/, 'on each voter: apt-get install openssh-client'],
     [/wrong password/, 'use the password that muster backup key printed'],
@@ -72,14 +84,36 @@ function withAdvice(error: unknown, { target }: Repository): unknown {
     : new MusterError(error.code, { what: error.message, why: error.why, next });
 }
 
-/** The content of one file in a copy, as a stream. */
+/** Removes the locks of ended programs of this machine, and all that were not renewed for 30 minutes. Throws `command-failed`. */
+export async function removeStaleLocks(repository: Repository, signal: AbortSignal): Promise<void> {
+  await runRestic(repository, ['unlock', '--quiet'], signal);
+}
+
+/** Writes files of a copy below the folder `to`. The lock of a lost machine does not prevent it. Throws `command-failed`. */
+export async function extractFiles(
+  repository: Repository,
+  {
+    copy,
+    patterns,
+    to,
+  }: { readonly copy: string; readonly patterns: readonly string[]; readonly to: string },
+  signal: AbortSignal,
+): Promise<void> {
+  const include = patterns.flatMap((pattern) => ['--include', pattern]);
+  await runRestic(repository, ['restore', '--no-lock', copy, '--target', to, ...include], signal);
+}
+
+/** The content of one file in a copy, as a stream. The lock of a lost machine does not prevent it. */
 export function dumpFile(
   repository: Repository,
   copy: string,
   path: string,
   signal: AbortSignal,
 ): AsyncIterable<Uint8Array> {
-  return streamOf(['restic', 'dump', copy, path], { signal, environment: environmentOf(repository) });
+  return streamOf(['restic', 'dump', '--no-lock', copy, path], {
+    signal,
+    environment: environmentOf(repository),
+  });
 }
 
 /** Lists all copies. Throws `command-failed`. */

@@ -12,7 +12,7 @@ import { memberFolder } from '../../roles/node/service.ts';
 import { clusterState } from '../backup/copy.ts';
 import { copiesIn } from '../backup/repository.ts';
 import { restoreDatabases } from '../backup/restore.ts';
-import { listCopies, type Repository, runRestic } from '../host/restic.ts';
+import { extractFiles, listCopies, type Repository } from '../host/restic.ts';
 import { adoptRestored } from '../host/restored-server.ts';
 import { readAuthorityKey } from '../identity/authority.ts';
 import { firstAdmission } from '../identity/first-admission.ts';
@@ -87,8 +87,7 @@ async function restorePaths(
   wanted: readonly string[],
   signal: AbortSignal,
 ): Promise<void> {
-  const include = wanted.flatMap((path) => ['--include', path]);
-  await runRestic(repository, ['restore', copy.id, '--target', '/', ...include], signal);
+  await extractFiles(repository, { copy: copy.id, patterns: wanted, to: '/' }, signal);
 }
 
 /** Changes the restored identity and decisions, so that they fit a cluster with only this machine. */

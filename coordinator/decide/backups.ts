@@ -30,6 +30,11 @@ export function hasBackupNode(view: View): boolean {
   return votersOf(view).some(({ roles }) => rolesSuffice(roles));
 }
 
+/** Whether this node can make backups when it is healthy. */
+export function canBackUp(view: View): boolean {
+  return votersOf(view).some(({ record, roles }) => record.id === view.self && rolesSuffice(roles));
+}
+
 function rolesSuffice(roles: NodeView['roles']): boolean {
   return roles.includes('db') && roles.includes('web');
 }

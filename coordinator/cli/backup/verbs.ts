@@ -81,17 +81,27 @@ export async function dbRestore(
 async function performTask(context: Context, request: BackupRequest): Promise<BackupTask> {
   const client = await context.connect();
   let report: BackupsReport = await client.beginBackupTask(request);
+  const { node } = report;
   while (report.task?.state === 'running') {
     await context.operator.pause(everyMs);
     context.signal.throwIfAborted();
     report = await client.backups();
+    if (report.node !== node) throw takenOver(node, report.node);
   }
-  const { task, node } = report;
+  const { task } = report;
   if (task?.state === 'done') return task;
   throw new MusterError('command-failed', {
     what: task === undefined ? 'the task was interrupted' : `${task.what} failed`,
     why: task?.sentence ?? `the agent of ${node} has restarted`,
     next: task?.next ?? `on ${node}: muster events; then run the same command again`,
+  });
+}
+
+function takenOver(from: string, by: string): MusterError {
+  return new MusterError('command-failed', {
+    what: 'the result of the task is not known',
+    why: `${by} has taken over the backups from ${from}`,
+    next: 'muster backup ls; then run the same command again',
   });
 }
 

@@ -68,3 +68,15 @@ test.each<{ line: string; answer?: string; code: number; requests: readonly Back
 ])('muster $line, answered with $answer, ends with $code', async ({ line, answer, code, requests }) => {
   expect(await play(line, answer)).toMatchObject({ code, requests });
 });
+
+test('muster backup now does not take an earlier task of another node for its own', async () => {
+  const answers = backupAnswers();
+  const client = {
+    ...fakeClient(),
+    ...answers,
+    backups: async () => ({ ...(await answers.backups()), node: 'b2' }),
+  };
+  const { code, stderr } = await muster('backup now', { client, operator: { pause: async () => undefined } });
+  expect(code).toBe(1);
+  expect(stderr).toContain('b2 has taken over the backups from b3');
+});
