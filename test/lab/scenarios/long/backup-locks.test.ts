@@ -7,10 +7,10 @@ import { muster } from '../../harness/operator.ts';
 
 const deadlineMs = 300_000;
 
-/** Stops a prune while it has its lock: it cannot print to a pipe that is full. */
-const stuckPrune =
-  'export RESTIC_REPOSITORY=/var/lib/muster/shared/backups; ' +
-  '{ head -c 65536 /dev/zero; until restic prune 2>/dev/null; do :; done; } | sleep infinity';
+/** restic takes the same lock as for a prune. Then it opens the pipe, and waits for a password that never comes. */
+const holdLock = `mkfifo /run/never
+{ touch /run/locked; sleep infinity; } > /run/never &
+until restic key passwd --new-password-file /run/never; do :; done`;
 
 let lab: Lab;
 let b1: LabMachine;
@@ -35,16 +35,9 @@ afterAll(async () => lab.close());
 
 async function lockOn(machine: LabMachine): Promise<void> {
   const { password, target } = await (await clientOf(b1)).backupKey();
-  const secret = `RESTIC_PASSWORD=${password}`;
-  await machine.exec(['systemd-run', `--setenv=${secret}`, 'sh', '-c', stuckPrune]);
-  const isLocked = async (): Promise<boolean> => {
-    const { stderr } = await b1.exec(['env', secret, 'restic', '-r', target, 'snapshots'], { reject: false });
-    const pid = new RegExp(`exclusively by PID (\\d+) on ${machine.name}`).exec(stderr)?.[1];
-    if (pid === undefined) return false;
-    // Until it prints, restic may still give up its lock.
-    return (await machine.exec(['sh', '-c', `cat /proc/${pid}/task/*/wchan`])).stdout.includes('pipe_write');
-  };
-  await eventually(`${machine.name} has locked the backups`, isLocked, { deadlineMs, everyMs: 2_000 });
+  const variables = [`--setenv=RESTIC_REPOSITORY=${target}`, `--setenv=RESTIC_PASSWORD=${password}`];
+  await machine.exec(['systemd-run', ...variables, 'sh', '-c', holdLock]);
+  await eventually('restic has its lock', () => machine.exec(['test', '-e', '/run/locked']), { deadlineMs });
 }
 
 test('a database is restored while a machine without power has locked the backups', async () => {
@@ -57,6 +50,9 @@ test('a database is restored while a machine without power has locked the backup
     timeoutMs: deadlineMs,
   });
   expect(stdout).toContain('beside the live database');
+  const { password, target } = await (await clientOf(b1)).backupKey();
+  const listing = b1.exec(['env', `RESTIC_PASSWORD=${password}`, 'restic', '-r', target, 'snapshots']);
+  await expect(listing).rejects.toThrow('locked exclusively');
 });
 
 test('the machine removes its lock when it is back, and muster backup now waits for that', async () => {
