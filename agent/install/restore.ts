@@ -57,13 +57,17 @@ export async function runRestore(
   const reached = await restoreDatabases(repository, copies, clock.now(), signal);
   talk.say(`The databases are those of ${reached.toISOString()}. Restoring the files…`);
   if (repository.target !== innerTarget) await files.remove(innerTarget);
-  await restorePaths(repository, uploads, [paths.shared, paths.applications], signal);
+  await extractFiles(
+    repository,
+    { copy: uploads.id, patterns: [paths.shared, paths.applications], to: '/' },
+    signal,
+  );
   await files.write(mark, '', { mode: 0o600 });
   await parts.agent.stop();
   await stopEtcd(parts.services);
   await parts.services.stop(mariadb);
   for (const path of [paths.pki, paths.peers, memberFolder]) await files.remove(path);
-  await restorePaths(repository, log, clusterState, signal);
+  await extractFiles(repository, { copy: log.id, patterns: clusterState, to: '/' }, signal);
   const config = await becomeFirstNode(parts, own);
   await adoptRestored(config.clusterId, signal);
   await files.remove(mark);
@@ -79,15 +83,6 @@ function requireCopy(copies: readonly Copy[], wanted: Copy['kind']): Copy {
     why: `it has no copy of the kind '${wanted}'`,
     next: 'check the target, then run the same command again',
   });
-}
-
-async function restorePaths(
-  repository: Repository,
-  copy: Copy,
-  wanted: readonly string[],
-  signal: AbortSignal,
-): Promise<void> {
-  await extractFiles(repository, { copy: copy.id, patterns: wanted, to: '/' }, signal);
 }
 
 /** Changes the restored identity and decisions, so that they fit a cluster with only this machine. */
