@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { decode } from '../../coordinator/store/codec.ts';
 import { keyOf } from '../../coordinator/store/keys.ts';
 import type { Clock, Decisions, Snapshot } from '../../roles/model/ports.ts';
-import { noticeSeconds, sessionSecret, sessionsMark } from '../../roles/model/session-key.ts';
+import { keyStartSeconds, sessionSecret, sessionsMark } from '../../roles/model/session-key.ts';
 import { allHaveMark, type View } from '../../roles/model/view.ts';
 import { holdersOf } from '../identity/secrets/holders.ts';
 import { secretChange } from '../identity/secrets/put.ts';
@@ -23,9 +23,10 @@ export async function createSessionKey(
 ): Promise<void> {
   const isKnown = view !== undefined && allHaveMark(view, sessionsMark);
   if (!isKnown || keyOf('secrets', sessionSecret) in snapshot.entries) return;
+  const known = decode(snapshot);
   // No node could open it.
-  if (holdersOf(sessionSecret, decode(snapshot)).length === 0) return;
-  const from = Math.ceil(clock.now().getTime() / 1000) + noticeSeconds;
+  if (holdersOf(sessionSecret, known).length === 0) return;
+  const from = keyStartSeconds(known.applications, clock.now());
   const fields = { key: randomBytes(32).toString('hex'), from: String(from) };
   await decisions.transact(secretChange(snapshot, sessionSecret, fields));
 }

@@ -1,7 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { hostedPage } from '../../harness/hosted-page.ts';
-import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
+import { type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { clusterOf } from '../../harness/join.ts';
 import { muster, powerOn } from '../../harness/operator.ts';
 import { moveRoles } from '../../harness/places.ts';
@@ -36,9 +35,30 @@ header('Cache-Control: no-store');
 $isRead = session_start();
 $_SESSION['visits'] = ($_SESSION['visits'] ?? 0) + 1;
 if (!$isRead || !session_write_close()) { http_response_code(503); exit('the session is not available'); }
-header('X-Handler: ' . ini_get('session.save_handler'));
 echo $_SESSION['visits'];
 `;
+
+/** Deploys the counter, and opens sessions as soon as b1 uses all these caches. */
+async function openCounters(
+  b1: LabMachine,
+  caches: readonly LabMachine[],
+  count: number,
+): Promise<readonly Session[]> {
+  await b1.writeFile('/root/counter/index.php', counter);
+  await muster(b1, 'app', 'create', 'counter', '--domain', 'counter.example');
+  await b1.exec(['muster', 'app', 'deploy', 'counter', '/root/counter'], { timeoutMs: deployMs });
+  await waitForPool([b1], caches.length, settleMs);
+  return openSessions(count, { address: b1.address, host: 'counter.example', path: '/' });
+}
+
+test('the first sessions of a new cluster survive a power loss', async () => {
+  await using lab = await openLab({ machines: 2 });
+  const two = await clusterOf(lab, 2);
+  const sessions = await openCounters(lab.machine('b1'), two, 20);
+  await lab.machine('b2').kill();
+  await Promise.all(sessions.map((session) => session.visit()));
+  expect(sessions.filter(({ lost }) => lost > 0).length).toBe(0);
+});
 
 describe('sessions on three caches', () => {
   let lab: Lab;
@@ -51,17 +71,7 @@ describe('sessions on three caches', () => {
     caches = await clusterOf(lab, 3);
     b1 = lab.machine('b1');
     await moveRoles(caches, places, settleMs);
-    await b1.writeFile('/root/counter/index.php', counter);
-    await muster(b1, 'app', 'create', 'counter', '--domain', 'counter.example');
-    await b1.exec(['muster', 'app', 'deploy', 'counter', '/root/counter'], { timeoutMs: deployMs });
-    const place = { address: b1.address, host: 'counter.example', path: '/' };
-    await eventually(
-      'the application stores its sessions on two caches',
-      async () => (await hostedPage(place.address, place.host)).headers['x-handler'] === 'user',
-      { deadlineMs: settleMs },
-    );
-    await waitForPool([b1], caches.length, settleMs);
-    sessions = await openSessions(visitors, place);
+    sessions = await openCounters(b1, caches, visitors);
     await waitForCopies(caches, visitors, settleMs);
   });
 
