@@ -10,8 +10,7 @@ import type { LoadReport } from '../harness/load-report.ts';
 const healDeadlineMs = 30_000;
 
 /**
- * A reload closes idle kept connections. A POST that is sent at that moment is lost, because it must not be repeated
- * (measured: 0 to 2 of 1,200 requests, docs/benchmarks.md).
+ * A reload closes idle kept connections. A POST that is sent at that moment is lost, because it must not be repeated.
  */
 const mostCutByReload = 5;
 
