@@ -10,6 +10,7 @@ import {
   brickRuns,
   contentSeen,
   diskSeen,
+  managesVolume,
   onGluster,
   ownVolume,
   servicesOf,
@@ -17,7 +18,8 @@ import {
 } from './observed.ts';
 import { glusterd } from './service.ts';
 import type { StorageSettings } from './settings.ts';
-import { rowOf, versionIn } from './volume.ts';
+import { hasNfsOption } from './two-versions.ts';
+import { rowOf, type Volume, versionIn } from './volume.ts';
 
 /** Ready when the files that this node keeps are available, and every copy is complete as far as the node knows. */
 export function health(input: RoleInput<StorageSettings>): Health {
@@ -61,8 +63,17 @@ function ready(reason: string): Health {
   return { state: 'ready', reason };
 }
 
+/**
+ * The keeper of a new volume restarts glusterd once (`dropNfsOption`), and systemd ends its brick too. With only one brick,
+ * all uploads would fail meanwhile. So the web servers keep the former place of the files until the keeper has done this.
+ */
+function mayBeMounted({ view, observed }: RoleInput<StorageSettings>, { started, bricks }: Volume): boolean {
+  return started && (bricks.length > 1 || (managesVolume(view) && !hasNfsOption(observed)));
+}
+
 /** What the leader and the other nodes need to know about the storage on this node. */
-export function details({ view, observed }: RoleInput<StorageSettings>): Details {
+export function details(input: RoleInput<StorageSettings>): Details {
+  const { view, observed } = input;
   const disk = diskSeen(observed);
   const common = disk === undefined ? {} : { disk };
   if (nfsServes(view, observed)) return { ...common, nfs: 'serves' };
@@ -87,7 +98,7 @@ export function details({ view, observed }: RoleInput<StorageSettings>): Details
             ? { backlog: 'some', missing: aboutMissing(observed) }
             : { backlog: 'none' }),
         }),
-    ...(volume !== 'absent' && volume.started ? { volume: 'started' } : {}),
+    ...(volume !== 'absent' && mayBeMounted(input, volume) ? { volume: 'started' } : {}),
     ...(observed.files[markFile.path] === undefined ? {} : { adopted: 'yes' }),
   };
 }

@@ -28,14 +28,18 @@ export function sentMarkOf(view: View): string {
   return `${paths.run}/volume-sent-${fingerprint([reportedVersion(selfOf(view)), waiting])}`;
 }
 
+/** Whether the description on this node still has the option. */
+export function hasNfsOption({ texts }: Observed): boolean {
+  return texts[writtenPath]?.includes(`\n${nfsOption}=`) === true;
+}
+
 /**
  * Removes the option from the description on this node. No command can do this. With a higher version number, the other
  * servers take the description from this one.
  */
-export function dropNfsOption({ texts }: Observed): CommandStep[] {
-  const text = texts[writtenPath] ?? '';
-  if (!text.includes(`\n${nfsOption}=`)) return [];
-  const next = `s/^version=.*/version=${String(versionIn(text) + 1)}/`;
+export function dropNfsOption(observed: Observed): CommandStep[] {
+  if (!hasNfsOption(observed)) return [];
+  const next = `s/^version=.*/version=${String(versionIn(observed.texts[writtenPath]) + 1)}/`;
   const edit = ['--in-place', '--expression', `/^${nfsOption}=/d`, '--expression', next, writtenPath];
   const why = 'GlusterFS 11 of Debian 13 would reject a volume with it';
   return [

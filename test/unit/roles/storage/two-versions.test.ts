@@ -1,18 +1,22 @@
 import { describe, expect, it } from 'vitest';
 import type { Observed } from '../../../../roles/model/observed.ts';
 import type { NodeView } from '../../../../roles/model/view.ts';
+import { details } from '../../../../roles/storage/health.ts';
 import { sentPath, writtenPath } from '../../../../roles/storage/observed.ts';
 import { sentMarkOf } from '../../../../roles/storage/two-versions.ts';
 import { debian, nodeOf } from '../../../support/sketches.ts';
 import {
   absent,
   b1,
+  b2,
+  b3,
   info,
   marked,
   plan,
   pool,
   running,
   seenBy,
+  settings,
   volumeOn,
   written,
 } from '../../../support/storage-sketches.ts';
@@ -29,6 +33,17 @@ function described(observed: Observed, ...lines: readonly string[]): Observed {
   const text = written(observed, b1).texts[writtenPath] ?? '';
   return { ...observed, texts: { [writtenPath]: `${text}${lines.join('\n')}\n` } };
 }
+
+it.each([
+  { who: 'the keeper, before its restart', self: 1, bricks: [b1], hasOption: true, says: undefined },
+  { who: 'the keeper, after its restart', self: 1, bricks: [b1], hasOption: false, says: 'started' },
+  { who: 'a node that never had the option', self: 2, bricks: [b1], hasOption: false, says: undefined },
+  { who: 'any node of three copies', self: 2, bricks: [b1, b2, b3], hasOption: true, says: 'started' },
+])('web servers mount no volume whose only brick will restart: $who', ({ self, bricks, hasOption, says }) => {
+  const view = seenBy(self, volumeOn(1), [node(1, 12), node(2, 13), node(3, 12)]);
+  const observed = described(running(view, { volume: info(bricks) }), hasOption ? 'nfs.disable=on' : '');
+  expect(details({ view, settings, observed })['volume']).toBe(says);
+});
 
 describe('the managing node with Debian 12', () => {
   it('removes the option that GlusterFS 11 rejects, with a higher version', () => {
