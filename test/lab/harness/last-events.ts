@@ -1,4 +1,4 @@
-import { readFile } from 'node:fs/promises';
+import { glob, readFile } from 'node:fs/promises';
 import * as z from 'zod';
 
 import { readState } from '../core/state.ts';
@@ -23,10 +23,25 @@ const eventsOf = async (name: string): Promise<string[]> => {
   });
 };
 
-/** The last events of each running machine, one a line, because the machines are gone after a failure. */
+/** For each application. A load counts only the status of a failed request; these lines say why it failed. */
+const maxErrors = 3;
+
+const errorsOf = async (name: string): Promise<string[]> => {
+  const cwd = `/proc/${await needLeader(name)}/root/var/log/apache2`;
+  const texts = await Array.fromAsync(glob('site-*-error.log', { cwd }), (log) =>
+    readFile(`${cwd}/${log}`, 'utf8'),
+  );
+  return texts
+    .flatMap((text) => text.split('\n').filter(Boolean).slice(-maxErrors))
+    .map((line) => `${name} ${line}`);
+};
+
+/** The last events and application errors of each running machine, one a line, because the machines are gone after a failure. */
 export const lastEvents = async (): Promise<string> => {
   const { machines = [] } = (await readState()) ?? {};
-  const results = await Promise.allSettled(machines.map(({ name }) => eventsOf(name)));
+  const results = await Promise.allSettled(
+    machines.map(async ({ name }) => [...(await eventsOf(name)), ...(await errorsOf(name))]),
+  );
   const lines = results.flatMap((one) => (one.status === 'fulfilled' ? one.value : [String(one.reason)]));
   return `the last events of the machines:\n${lines.join('\n')}`;
 };
