@@ -147,6 +147,15 @@ describe('five different machines, any of which may fail', () => {
     const [first, second, third] = await voters();
     await place({ balancer: [first, second] });
     const [other] = without(first, second, third);
+    // A former balancer needs up to half a minute to hand over its clients. It could take the address again meanwhile.
+    for (const machine of [third, other]) {
+      const runs = ['systemctl', 'is-active', 'keepalived', 'haproxy'];
+      await eventually(
+        `${machine.name} runs no balancer`,
+        async () => (await machine.exec(runs, { reject: false })).exitCode !== 0,
+        { deadlineMs: settleMs },
+      );
+    }
     return { few: [third, other], many: without(third, other) };
   }
 
