@@ -40,7 +40,7 @@ const errorsOf = async (name: string): Promise<string[]> => {
 export const lastEvents = async (): Promise<string> => {
   const { machines = [] } = (await readState()) ?? {};
   const results = await Promise.allSettled(
-    machines.map(async ({ name }) => [...(await eventsOf(name)), ...(await errorsOf(name))]),
+    machines.map(async ({ name }) => (await eventsOf(name)).concat(await errorsOf(name))),
   );
   const lines = results.flatMap((one) => (one.status === 'fulfilled' ? one.value : [String(one.reason)]));
   return `the last events of the machines:\n${lines.join('\n')}`;
