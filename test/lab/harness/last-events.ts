@@ -28,9 +28,9 @@ const maxErrors = 3;
 
 const errorsOf = async (name: string): Promise<string[]> => {
   const cwd = `/proc/${await needLeader(name)}/root/var/log/apache2`;
-  const texts = await Array.fromAsync(glob('site-*-error.log', { cwd }), (log) =>
-    readFile(`${cwd}/${log}`, 'utf8'),
-  );
+  const texts: string[] = [];
+  for await (const log of glob('site-*-error.log', { cwd }))
+    texts.push(await readFile(`${cwd}/${log}`, 'utf8'));
   return texts
     .flatMap((text) => text.split('\n').filter(Boolean).slice(-maxErrors))
     .map((line) => `${name} ${line}`);
