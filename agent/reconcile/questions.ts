@@ -92,7 +92,7 @@ export class KeptAnswers implements Questions {
     return answer;
   }
 
-  /** Call it after a command. It may have changed an answer without changing its file. */
+  /** Call it after a command or a restart. It may have changed an answer without changing its file. */
   forget(): void {
     this.#remembered.clear();
   }

@@ -183,7 +183,7 @@ export class RoleCycle {
     const subject = unit ?? (isPlainFile(step) ? step.file.path : undefined);
     try {
       const outcome = await execute(this.#parts, step, view);
-      if (step.kind === 'command') this.#kept.forget();
+      if (step.kind === 'command' || step.kind === 'service') this.#kept.forget();
       const waits = step.kind === 'await' || step.kind === 'vacant';
       if (!outcome.done) return waits ? await this.#waits(step, outcome.deferred) : outcome.deferred;
       // The end of a wait is not reported, because the step that waited follows.

@@ -3,7 +3,7 @@ import { paths } from '../model/paths.ts';
 import type { CommandStep } from '../model/step.ts';
 import { brickOf, copies, filesPath, volumeName } from '../model/storage.ts';
 import { nameOf, type View } from '../model/view.ts';
-import { adoptPath, glusterdFolder, ownBrick, searchedPath } from './observed.ts';
+import { adoptPath, changeMarkPath, glusterdFolder, ownBrick, searchedPath } from './observed.ts';
 
 /** A command for the whole volume waits for every node of the pool. gluster itself gives up after two minutes. */
 const volumeTimeoutMs = 130_000;
@@ -73,6 +73,7 @@ export const keepFormerFiles = (to: string): CommandStep =>
     shortTimeoutMs,
     'mv',
     '--no-target-directory',
+    '--backup=numbered',
     filesPath,
     to,
   );
@@ -208,6 +209,29 @@ export const removeUnfinished = (): readonly CommandStep[] => {
     ),
   ];
 };
+
+/** Records the time at which this node first saw an unfinished change. */
+export const markChange = (): CommandStep =>
+  command(
+    'change-marked',
+    `create ${changeMarkPath}`,
+    'a change of the volume is not finished yet',
+    shortTimeoutMs,
+    'touch',
+    changeMarkPath,
+  );
+
+/** Deletes that record, so that the next change gets its full time. */
+export const unmarkChange = (): CommandStep =>
+  command(
+    'change-unmarked',
+    `delete ${changeMarkPath}`,
+    'the change of the volume has ended',
+    shortTimeoutMs,
+    'rm',
+    '--force',
+    changeMarkPath,
+  );
 
 export const addCopies = (added: readonly NodeId[]): CommandStep =>
   volume(

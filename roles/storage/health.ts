@@ -10,9 +10,12 @@ import {
   brickRuns,
   contentSeen,
   diskSeen,
+  hasFiles,
+  hasUnfinishedChange,
   managesVolume,
   onGluster,
   ownVolume,
+  savedBricks,
   servicesOf,
   writtenPath,
 } from './observed.ts';
@@ -45,6 +48,7 @@ function volumeHealth({ view, observed }: RoleInput<StorageSettings>, { bricks }
       : ready('stores no files now, and is available for a copy');
   }
   if (!volume.started) return starting('the volume is being started');
+  if (hasUnfinishedChange(observed)) return starting('a change of the volume is not finished yet');
   if (!brickRuns(observed)) return { state: 'failing', reason: 'the brick on this node does not run' };
   if (backlogSeen(observed) > 0) {
     const left = `files left: about ${aboutMissing(observed)}`;
@@ -81,14 +85,17 @@ export function details(input: RoleInput<StorageSettings>): Details {
   const volume = ownVolume(observed);
   const runs = servicesHealth(observed, [glusterd]) === undefined;
   if (!runs || volume === 'unknown') return common;
-  const bricks = volume === 'absent' ? [] : volume.bricks;
+  // The leader must not build on a change that a restart takes back.
+  const bricks = savedBricks(observed);
+  const isChosen = view.storage?.bricks.includes(view.self) === true;
+  const isOccupied = isChosen ? hasFiles(observed) : contentSeen(observed) === 'some';
   return {
     ...common,
     glusterd: 'runs',
     // The decision that this node follows. A node that is to get a brick must no longer move files aside.
     epoch: String(view.storage?.epoch ?? 0),
     // `free` once no file from an earlier use is in the way.
-    part: bricks.includes(view.self) ? 'held' : contentSeen(observed) === 'some' ? 'occupied' : 'free',
+    part: bricks.includes(view.self) ? 'held' : isOccupied ? 'occupied' : 'free',
     ...(bricks.length === 0
       ? {}
       : {

@@ -1,3 +1,4 @@
+import type { NodeId } from '../model/node.ts';
 import type { Kept, Observed, Question, Wants } from '../model/observed.ts';
 import { paths } from '../model/paths.ts';
 import type { ServiceSpec } from '../model/service.ts';
@@ -6,7 +7,7 @@ import { carriersOf, selfOf, type View } from '../model/view.ts';
 import { filesOf } from './files.ts';
 import { nfsFiles, nfsPackages, nfsServer, servesNfs, usedByNfs } from './nfs.ts';
 import { glusterd } from './service.ts';
-import { rowOf, type VolumeSeen, volumeSeen } from './volume.ts';
+import { rowOf, type VolumeSeen, volumeSeen, writtenBricks } from './volume.ts';
 
 /**
  * The package that keeps the files of several nodes. A single node installs it too, after its pages are served. Then a
@@ -22,6 +23,14 @@ export const glusterdFolder = '/var/lib/glusterd';
 
 /** The file in which glusterd describes the volume. */
 export const writtenPath = `${glusterdFolder}/vols/${volumeName}/info`;
+
+/** The time of this file says since when a change of the volume is unfinished. */
+const changeMark = { folder: '/run/gluster', name: 'muster-change' };
+export const changeMarkPath = `${changeMark.folder}/${changeMark.name}`;
+
+/** gluster gives up a command after this time. */
+const longestChangeMinutes = 2;
+const oldChangeMark = ['-maxdepth', '1', '-name', changeMark.name, '-mmin', `+${longestChangeMinutes}`];
 
 /** An archive with the description of another storage node, see two-versions.ts. */
 export const sentName = 'muster-volume.tar';
@@ -53,6 +62,9 @@ export const searchedPath = `${paths.run}/files-searched`;
 /** The changes that other copies still miss of a brick. Each is a file, beside one file that is always there. */
 const backlogPath = `${filesPath}/.glusterfs/indices/xattrop`;
 
+/** `find` prints `g` for each of GlusterFS's own folders, and `x` for the first other name. */
+const contentLetters = ['-name', '.glusterfs*', '-printf', 'g', '-o', '-printf', 'x', '-quit'];
+
 type Program = Extract<Question, { kind: 'program' }>;
 
 const program = (timeoutMs: number, ...argv: readonly [string, ...string[]]): Program => ({
@@ -81,8 +93,16 @@ export function managesVolume({ storage, self }: View): boolean {
 export function wants(view: View, sentMark: string): Wants {
   const gluster = onGluster(view);
   const common = {
-    // Whether the folder contains anything: `find` prints one letter for the first name.
-    content: program(shortTimeoutMs, 'find', filesPath, '-mindepth', '1', '-printf', 'x', '-quit'),
+    content: program(
+      shortTimeoutMs,
+      'find',
+      filesPath,
+      '-mindepth',
+      '1',
+      '-maxdepth',
+      '1',
+      ...contentLetters,
+    ),
     disk: {
       ...program(shortTimeoutMs, 'findmnt', ...typeAndOptions, '--target', paths.storage),
       kept: keptMounts,
@@ -91,6 +111,10 @@ export function wants(view: View, sentMark: string): Wants {
   const volume = {
     access: program(shortTimeoutMs, 'stat', '--format=%a', paths.storage),
     volume: { ...program(glusterTimeoutMs, 'gluster', 'volume', 'info', volumeName), kept: keptVolume },
+    overdue: {
+      ...program(shortTimeoutMs, 'find', changeMark.folder, ...oldChangeMark),
+      kept: { ...keptVolume, file: changeMarkPath },
+    },
     // Without the state Z: a process that was killed stays until its disk answers.
     brick: program(shortTimeoutMs, 'pgrep', '--runstates', 'D,R,S', ...ownBrick),
     backlog: program(
@@ -113,7 +137,7 @@ export function wants(view: View, sentMark: string): Wants {
     packages: [...packages, ...(servesNfs(view) ? nfsPackages : [])],
     files: [...(gluster ? filesOf(view) : []), ...nfsFiles(view)]
       .map(({ path }) => path)
-      .concat(gluster ? [searchedPath, sentMark] : []),
+      .concat(gluster ? [searchedPath, changeMarkPath, sentMark] : []),
     texts: gluster ? [writtenPath, sentPath] : [],
     services: servicesOf(view),
     questions: { ...common, ...(gluster ? volume : {}), ...(gluster && managesVolume(view) ? pool : {}) },
@@ -138,6 +162,12 @@ export function contentSeen({ answers }: Observed): 'absent' | 'empty' | 'some' 
   return answer.text === '' ? 'empty' : 'some';
 }
 
+/** Whether the folder contains more than GlusterFS's own folders. Even a refused `add-brick` creates those. */
+export function hasFiles({ answers }: Observed): boolean {
+  const answer = answers['content'];
+  return answer?.ok === true && answer.status === 0 && answer.text.includes('x');
+}
+
 /** Whether users other than root may enter the folder above the files. False while this is not known. */
 export function isOpen({ answers }: Observed): boolean {
   const answer = answers['access'];
@@ -148,6 +178,25 @@ export function isOpen({ answers }: Observed): boolean {
 export function ownVolume({ answers }: Observed): VolumeSeen {
   const answer = answers['volume'];
   return volumeSeen(answer);
+}
+
+/** The nodes of the volume's bricks, without an unfinished change. Empty if glusterd reports no volume. */
+export function savedBricks(observed: Observed): readonly NodeId[] {
+  const volume = ownVolume(observed);
+  if (volume === 'unknown' || volume === 'absent') return [];
+  return writtenBricks(observed.texts[writtenPath]) ?? volume.bricks;
+}
+
+/** Whether glusterd reports other bricks than its file. The change is in progress, or was interrupted. */
+export function hasUnfinishedChange(observed: Observed): boolean {
+  const volume = ownVolume(observed);
+  return volume !== 'unknown' && volume !== 'absent' && rowOf(volume.bricks) !== rowOf(savedBricks(observed));
+}
+
+/** Whether an unfinished change began so long ago that its command has ended. */
+export function isChangeOverdue({ answers }: Observed): boolean {
+  const answer = answers['overdue'];
+  return answer?.ok === true && answer.status === 0 && answer.text !== '';
 }
 
 /** How many changed files of this node's brick the other copies still miss. 0 if there is no brick. */

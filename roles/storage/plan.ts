@@ -18,21 +18,25 @@ import { configOf, markFile } from './files.ts';
 import { endNfs, nfsServer, planNfs, usedByNfs } from './nfs.ts';
 import {
   brickRuns,
+  changeMarkPath,
   contentSeen,
+  hasFiles,
+  hasUnfinishedChange,
+  isChangeOverdue,
   isOpen,
   managesVolume,
   onGluster,
   ownVolume,
   packages,
+  savedBricks,
   searchedPath,
   webServersUseVolume,
-  writtenPath,
 } from './observed.ts';
 import { poolSteps } from './pool.ts';
 import { glusterd } from './service.ts';
 import type { StorageSettings } from './settings.ts';
 import { dropNfsOption, dropSentVolume, sendVolume, takeVolume } from './two-versions.ts';
-import { rowOf, writtenBricks } from './volume.ts';
+import { rowOf } from './volume.ts';
 import { volumeSteps } from './volume-steps.ts';
 
 /**
@@ -47,12 +51,17 @@ export function plan({ view, observed }: RoleInput<StorageSettings>): readonly S
   if (knowsLostVolume(view, decision, observed))
     return [commands.forgetVolume(), reloadVolume(view, 'it must forget the former volume')];
   const files = configOf(view);
-  const steps = [
+  const daemon = [
     ...ensurePackages(observed, packages, 'GlusterFS'),
     ...ensureFiles(observed, files),
     ...ensureService(observed, glusterd, files, 'restart'),
     // Before all commands that would wait for the disk.
     ...endSilentBrick(view, decision, observed),
+  ];
+  if (hasUnfinishedChange(observed)) return [...daemon, ...unfinishedChange(view, observed)];
+  const steps = [
+    ...daemon,
+    ...abandonedCopy(view, decision, observed),
     ...sentVolume(view, observed),
     ...ownFolder(view, decision, observed),
     ...restrictAccess(view, observed),
@@ -119,13 +128,17 @@ function restrictAccess(view: View, observed: Observed): Step[] {
  * Creates the folder of a node that holds a brick. Any other node must be free for a copy, so it keeps its old files
  * under another name.
  */
-function ownFolder(view: View, { bricks, epoch }: StorageView, observed: Observed): Step[] {
+function ownFolder(view: View, decision: StorageView, observed: Observed): Step[] {
   const content = contentSeen(observed);
   if (content === 'absent') return [commands.createFolder()];
-  if (bricks.includes(view.self) || content !== 'some') return [];
+  if (decision.bricks.includes(view.self) || content !== 'some') return [];
   const volume = ownVolume(observed);
   if (volume === 'unknown') return [];
   if (volume !== 'absent' && volume.bricks.includes(view.self)) return [];
+  return emptyFolder(decision);
+}
+
+function emptyFolder({ epoch }: StorageView): Step[] {
   return [commands.keepFormerFiles(`${paths.storage}/former-${String(epoch)}`), commands.createFolder()];
 }
 
@@ -169,7 +182,7 @@ function keepBrick(view: View, observed: Observed): Step[] {
 
 /**
  * Restarts glusterd if it has missed a change that all other nodes have. At its start, it learns the change from
- * them. Its bricks are served meanwhile.
+ * them.
  */
 function catchUp(view: View, { bricks }: StorageView, observed: Observed): Step[] {
   const volume = ownVolume(observed);
@@ -202,11 +215,6 @@ function reloadVolume(view: View, why: string): Step {
 
 /** The steps for the whole volume, and for every node of it. */
 function wholeVolume(view: View, decision: StorageView, observed: Observed): Step[] {
-  if (isStuck(observed)) {
-    return [
-      restartGlusterd(view, 'a change of the volume was interrupted; after the restart it is made again'),
-    ];
-  }
   const edit = isUp(view, observed) ? dropNfsOption(observed) : [];
   if (edit.length > 0) return [...edit, reloadVolume(view, 'the description of the volume has changed')];
   return [
@@ -231,15 +239,39 @@ function sentVolume(view: View, observed: Observed): Step[] {
 }
 
 /**
- * Whether glusterd is stuck in a change. It gave up the change because a node stopped answering during it. It still reports
- * the change as done, and blocks every other command. Its file still has the former state, which is the state on all
- * other nodes.
+ * A change stays unfinished if a node stops answering during it. Then glusterd refuses to make it again, until its restart.
+ * The keeper plans only between its commands, so it need not wait.
  */
-function isStuck(observed: Observed): boolean {
-  const volume = ownVolume(observed);
-  const written = writtenBricks(observed.texts[writtenPath]);
-  if (volume === 'unknown' || volume === 'absent' || written === undefined) return false;
-  return rowOf(volume.bricks) !== rowOf(written);
+function unfinishedChange(view: View, observed: Observed): Step[] {
+  const why = 'a change of the volume was interrupted; after the restart it is made again';
+  const restart = [restartGlusterd(view, why)];
+  return managesVolume(view) ? restart : afterChange(observed, restart);
+}
+
+/** These steps, once a change that may be in progress must have ended. */
+function afterChange(observed: Observed, steps: readonly Step[]): Step[] {
+  if (observed.files[changeMarkPath] === undefined) return [commands.markChange()];
+  return isChangeOverdue(observed) ? [...steps, commands.unmarkChange()] : [];
+}
+
+/**
+ * An interrupted change may have copied files to a new brick. The clients did not know the brick, so they did not record what
+ * it misses, and these files would stay out of date.
+ */
+function abandonedCopy(view: View, decision: StorageView, observed: Observed): Step[] {
+  if (hasFiles(observed) && awaitsBrick(view, decision, observed))
+    return afterChange(observed, emptyFolder(decision));
+  return observed.files[changeMarkPath] === undefined ? [] : [commands.unmarkChange()];
+}
+
+/** Whether this node is to get a brick, and all nodes of the volume confirm that it has none yet. A silent one may know better. */
+function awaitsBrick({ self, nodes }: View, { bricks }: StorageView, observed: Observed): boolean {
+  const saved = savedBricks(observed);
+  if (!bricks.includes(self) || saved.includes(self) || !saved.some((id) => bricks.includes(id)))
+    return false;
+  return nodes
+    .filter(({ record }) => bricks.includes(record.id))
+    .every(({ verdict, facts }) => verdict === 'alive' && facts?.details?.storage?.['row'] === rowOf(saved));
 }
 
 /** For the node whose files were there before the volume, once no web server bypasses the volume. */

@@ -35,7 +35,7 @@ export function volumeSteps(view: View, { bricks, epoch }: StorageView, observed
 function change(view: View, observed: Observed, { bricks: now }: Volume, wanted: readonly NodeId[]): Step[] {
   const added = wanted.filter((id) => !now.includes(id));
   if (now.includes('') || added.length === 0 || !areConnected(view, observed, added)) return [];
-  if (awaitsVolume(view, added)) return [];
+  if (awaitsVolume(view, added) || areOccupied(view, added)) return [];
   const keepsOrder = now.every((id, index) => wanted[index] === id);
   if (now.length === 1 && wanted.length === copies && keepsOrder) return [commands.addCopies(added)];
   if (keepsOrder && added.length % copies === 0 && now.length % copies === 0) {
@@ -46,6 +46,13 @@ function change(view: View, observed: Observed, { bricks: now }: Volume, wanted:
     const successor = wanted[index];
     return successor === undefined || successor === id ? [] : [commands.replace(view, id, successor)];
   });
+}
+
+/** Whether one of these nodes still has files from an interrupted change. It moves them aside by itself. */
+function areOccupied({ nodes }: View, added: readonly NodeId[]): boolean {
+  return nodes.some(
+    ({ record, facts }) => added.includes(record.id) && facts?.details?.storage?.['part'] === 'occupied',
+  );
 }
 
 /** Whether every node that is to hold a brick, and is alive, follows this decision. */

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { RoleCycle } from '../../../../agent/reconcile/role-cycle.ts';
 import type { Health } from '../../../../roles/model/facts.ts';
+import type { Question } from '../../../../roles/model/observed.ts';
 import type { View } from '../../../../roles/model/view.ts';
 import { web } from '../../../../roles/web/index.ts';
 import { WebSettings } from '../../../../roles/web/settings.ts';
@@ -80,6 +81,23 @@ describe('a cycle', () => {
     machine.services.crash('apache2.service');
     await cycle.run(() => ({ view, settings }), ignore);
     expect(eventsIn(machine.journal).at(-1)).toBe('healed: web.service-recovered');
+  });
+
+  it('asks a program again after it has started a service', async () => {
+    const { machine } = await settled();
+    const asked: Question = {
+      kind: 'program',
+      argv: ['state'],
+      timeoutMs: 1_000,
+      kept: { file: vhost, forMs: 60_000 },
+    };
+    const role: typeof web = { ...web, wants: (input) => ({ ...web.wants(input), questions: { asked } }) };
+    const cycle = new RoleCycle(role, machine, machine.journal);
+    machine.questions.answers.set('state', { ok: true, status: 0, text: '' });
+    await machine.clock.advance(10_000);
+    machine.services.crash('apache2.service');
+    await cycle.run(() => ({ view, settings }), ignore);
+    expect(machine.questions.asked.filter((key) => key === 'state')).toHaveLength(2);
   });
 
   it('starts a service only after dpkg has replaced its package', async () => {

@@ -28,7 +28,6 @@ import {
   seenBy,
   settings,
   volumeOn,
-  written,
 } from '../../../support/storage-sketches.ts';
 
 /** A node with this state of the disk below its copy. */
@@ -229,7 +228,7 @@ describe('the plan of a storage node', () => {
       view: seenBy(3, one),
       observed: running(seenBy(3, one), { volume: absent, content: content.some }),
       steps: [
-        'mv --no-target-directory /srv/muster/files /srv/muster/former-9',
+        'mv --no-target-directory --backup=numbered /srv/muster/files /srv/muster/former-9',
         'install -d -m 0755 /srv/muster/files',
       ],
     },
@@ -290,21 +289,6 @@ describe('the health of storage', () => {
     },
   ])('$what', ({ is, state, reason }) => {
     expect(is).toMatchObject({ state, reason: expect.stringMatching(reason) as string });
-  });
-
-  it.each([
-    {
-      what: 'glusterd restarts if it reports a change that is not in its file',
-      self: 1,
-      on: [b1],
-      steps: ['service'],
-    },
-    { what: 'glusterd does not restart if the change is in its file', self: 1, on: [b1, b2, b3], steps: [] },
-    { what: 'only the managing node restarts glusterd for this reason', self: 2, on: [b1], steps: [] },
-  ])('$what', ({ self, on, steps }) => {
-    const view = seenBy(self, three, [node(1, held), node(2, held), node(3, held)]);
-    const observed = marked(running(view, { volume: info([b1, b2, b3]) }));
-    expect(done(plan(view, written(observed, ...on)))).toEqual(steps);
   });
 
   it('reports the details that the leader needs', () => {
