@@ -1,5 +1,6 @@
 import { makesLogFolder, restartDropIn } from '../model/drop-in.ts';
 import { memoryOf } from '../model/memory.ts';
+import { serverTimeoutSeconds } from '../model/request-timeout.ts';
 import type { ServiceSpec } from '../model/service.ts';
 import type { FileSpec } from '../model/step.ts';
 import { carriersOf, selfOf, type View } from '../model/view.ts';
@@ -51,6 +52,7 @@ export function filesOf(view: View, settings: CacheSettings): FileSpec[] {
         pagesMiB: pagesMiB(settings, hardware.disk.sizeMiB),
         freeMiB: freeMiB(hardware.disk.sizeMiB),
         staticHost: settings.staticHost !== null,
+        serverTimeoutSeconds: serverTimeoutSeconds(view),
         balancers: carriersOf(view, 'balancer').map((node) => node.record.address),
       }),
       mode: 0o644,

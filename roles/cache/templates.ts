@@ -15,6 +15,8 @@ export interface NginxInput {
   readonly pagesMiB: number;
   readonly freeMiB: number;
   readonly staticHost: boolean;
+  /** How long a balancer waits for a web server that sends nothing. */
+  readonly serverTimeoutSeconds: number;
   /** The addresses of the balancers to which nginx keeps connections open. */
   readonly balancers: readonly string[];
 }
@@ -49,8 +51,11 @@ const openSeconds = 10;
 const staticDays = 7;
 const browserSeconds = 3_600;
 
-/** The balancer ends requests that take too long. Its own setting decides when, and is an hour at most. */
-const readSeconds = 3_700;
+/**
+ * The balancer ends requests that take too long, so nginx waits this much longer. A balancer without power ends nothing,
+ * and nginx serves the old page for as long as it waits for the new one.
+ */
+const readMarginSeconds = 10;
 
 /**
  * The size of HAProxy's buffer (tune.bufsize). HAProxy refuses longer headers, with or without a cache. nginx writes
@@ -85,6 +90,8 @@ export function nginxConfig(input: NginxInput): string {
     `  large_client_header_buffers 4 ${headersKiB}k;`,
     '  # A balancer takes nothing for minutes while it sends to a client with a slow line.',
     `  send_timeout ${slowBalancerSeconds}s;`,
+    '  # Ends the update of a page if its balancer has failed.',
+    `  proxy_read_timeout ${input.serverTimeoutSeconds + readMarginSeconds}s;`,
     '  # Balancers send no uploads to caches.',
     '  client_max_body_size 1m;',
     '',
@@ -188,7 +195,6 @@ const fetching = [
   `      proxy_buffers 8 ${headersKiB}k;`,
   `      proxy_busy_buffers_size ${headersKiB * 2}k;`,
   '      proxy_connect_timeout 500ms;',
-  `      proxy_read_timeout ${readSeconds}s;`,
   '      proxy_cache stored;',
   `      proxy_cache_key "$http_x_forwarded_proto $http_host $request_uri ${variable(versionHeader)} $http_accept_encoding ${variable(staticHeader)}";`,
   `      proxy_cache_bypass ${variable(againHeader)} ${body};`,

@@ -4,7 +4,7 @@ import type { View } from './view.ts';
 /** The default of Apache's `Timeout` and of nginx's `proxy_read_timeout`. */
 const usualSeconds = 60;
 
-/** The setting `web.requestTimeoutSeconds`. Balancers follow it too. */
+/** The setting `web.requestTimeoutSeconds`. Balancers and caches follow it too. */
 export const RequestTimeoutSeconds = z
   .int()
   .min(1)

@@ -23,8 +23,8 @@ const summary = (step: Step): string =>
       : step.kind;
 const settled = applySteps(nothingObserved, plan(two, nothingObserved));
 
-function textOf(path: string, wanted = settings): string {
-  const step = plan(two, nothingObserved, wanted).find(
+function textOf(path: string, wanted = settings, view = two): string {
+  const step = plan(view, nothingObserved, wanted).find(
     (one) => one.kind === 'file' && one.file.path === path,
   );
   return step?.kind === 'file' ? sourceOf(step.file.content) : '';
@@ -43,6 +43,14 @@ describe('the plan of a cache', () => {
       'enable memcached.service',
       'start memcached.service',
     ]);
+  });
+
+  it.each([
+    [5, 70],
+    [300, 310],
+  ])('if pages may take %i s, it waits %i s for a balancer', (requestTimeoutSeconds, seconds) => {
+    const view = { ...two, settings: { web: { requestTimeoutSeconds } } };
+    expect(textOf('/etc/nginx/nginx.conf', settings, view)).toContain(`proxy_read_timeout ${seconds}s;`);
   });
 
   it('creates the folder of the logs before nginx checks its configuration', () => {
