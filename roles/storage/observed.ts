@@ -154,6 +154,12 @@ function settled(view: View): boolean {
   return present.every(({ facts }) => facts?.details?.storage?.['row'] === wanted);
 }
 
+/** What the program of a question printed. Undefined unless it succeeded. */
+function outputOf({ answers }: Observed, question: string): string | undefined {
+  const answer = answers[question];
+  return answer?.ok === true && answer.status === 0 ? answer.text : undefined;
+}
+
 /** `absent`: the folder of the files does not exist. */
 export function contentSeen({ answers }: Observed): 'absent' | 'empty' | 'some' | 'unknown' {
   const answer = answers['content'];
@@ -163,15 +169,13 @@ export function contentSeen({ answers }: Observed): 'absent' | 'empty' | 'some' 
 }
 
 /** Whether the folder contains more than GlusterFS's own folders. Even a refused `add-brick` creates those. */
-export function hasFiles({ answers }: Observed): boolean {
-  const answer = answers['content'];
-  return answer?.ok === true && answer.status === 0 && answer.text.includes('x');
+export function hasFiles(observed: Observed): boolean {
+  return outputOf(observed, 'content')?.includes('x') === true;
 }
 
 /** Whether users other than root may enter the folder above the files. False while this is not known. */
-export function isOpen({ answers }: Observed): boolean {
-  const answer = answers['access'];
-  return answer?.ok === true && answer.status === 0 && !answer.text.trim().endsWith('00');
+export function isOpen(observed: Observed): boolean {
+  return outputOf(observed, 'access')?.trim().endsWith('00') === false;
 }
 
 /** What glusterd on this node knows about the volume. */
@@ -194,15 +198,13 @@ export function hasUnfinishedChange(observed: Observed): boolean {
 }
 
 /** Whether an unfinished change began so long ago that its command has ended. */
-export function isChangeOverdue({ answers }: Observed): boolean {
-  const answer = answers['overdue'];
-  return answer?.ok === true && answer.status === 0 && answer.text !== '';
+export function isChangeOverdue(observed: Observed): boolean {
+  return (outputOf(observed, 'overdue') ?? '') !== '';
 }
 
 /** How many changed files of this node's brick the other copies still miss. 0 if there is no brick. */
-export function backlogSeen({ answers }: Observed): number {
-  const answer = answers['backlog'];
-  return answer?.ok === true && answer.status === 0 ? answer.text.length : 0;
+export function backlogSeen(observed: Observed): number {
+  return outputOf(observed, 'backlog')?.length ?? 0;
 }
 
 /** The same with one digit that is not zero, because the health and the facts should change rarely. */
@@ -211,15 +213,13 @@ export function aboutMissing(observed: Observed): string {
 }
 
 /** Whether a brick of the volume is served on this node. */
-export function brickRuns({ answers }: Observed): boolean {
-  const answer = answers['brick'];
-  return answer?.ok === true && answer.status === 0;
+export function brickRuns(observed: Observed): boolean {
+  return outputOf(observed, 'brick') !== undefined;
 }
 
 /** The type of the file system below /srv/muster. */
-export function diskSeen({ answers }: Observed): string | undefined {
-  const answer = answers['disk'];
-  return answer?.ok === true && answer.status === 0 ? answer.text.trim().split(/\s+/)[0] : undefined;
+export function diskSeen(observed: Observed): string | undefined {
+  return outputOf(observed, 'disk')?.trim().split(/\s+/)[0];
 }
 
 /**
