@@ -4,8 +4,12 @@ import type { Clock } from '../../roles/model/ports.ts';
 /** A node becomes a voter in about 10 s. A slow machine with a full disk queue may need minutes. */
 const lateAfterMs = 5 * 60_000;
 
-/** After this time, the cause may be repaired, and the node is tried again. */
-const forgottenAfterMs = 30 * 60_000;
+/**
+ * After this time, the cause may be repaired, and the node is tried again. The first pause is short, because a cluster of
+ * three has only one voter meanwhile.
+ */
+const firstPauseMs = 60_000;
+const laterPauseMs = 30 * 60_000;
 
 /**
  * Measures how long each node takes to become a voter. One node at a time can become one, so a node that never gets
@@ -13,8 +17,9 @@ const forgottenAfterMs = 30 * 60_000;
  */
 export class Attempts {
   readonly #clock: Clock;
-  readonly #lateSinceMs = new Map<NodeId, number>();
-  #joining: { readonly node: NodeId; readonly sinceMs: number } | undefined;
+  /** For each node that was late: the end of its pause. */
+  readonly #retryAtMs = new Map<NodeId, number>();
+  #joining: { readonly node: NodeId; readonly sinceMs: number; readonly pauseMs: number } | undefined;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -24,13 +29,13 @@ export class Attempts {
   late(joining: NodeId | undefined): readonly NodeId[] {
     const nowMs = this.#clock.monotonicMs();
     if (joining === undefined) this.#joining = undefined;
-    else if (this.#joining?.node !== joining) this.#joining = { node: joining, sinceMs: nowMs };
+    else if (this.#joining?.node !== joining) {
+      const pauseMs = this.#retryAtMs.has(joining) ? laterPauseMs : firstPauseMs;
+      this.#joining = { node: joining, sinceMs: nowMs, pauseMs };
+    }
     if (this.#joining !== undefined && nowMs - this.#joining.sinceMs >= lateAfterMs) {
-      this.#lateSinceMs.set(this.#joining.node, nowMs);
+      this.#retryAtMs.set(this.#joining.node, nowMs + this.#joining.pauseMs);
     }
-    for (const [node, sinceMs] of this.#lateSinceMs) {
-      if (nowMs - sinceMs >= forgottenAfterMs) this.#lateSinceMs.delete(node);
-    }
-    return [...this.#lateSinceMs.keys()];
+    return [...this.#retryAtMs].filter(([, atMs]) => nowMs < atMs).map(([node]) => node);
   }
 }

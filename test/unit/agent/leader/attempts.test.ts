@@ -5,7 +5,7 @@ import { FakeClock } from '../../../support/fake-clock.ts';
 const [b, c] = ['nbbbbbbbbbbbb', 'ncccccccccccc'];
 const minuteMs = 60_000;
 
-test('a node that takes too long is late, and is tried again after some time', async () => {
+test('a node that takes too long is late, and is tried again after a minute', async () => {
   const clock = new FakeClock();
   const attempts = new Attempts(clock);
   expect(attempts.late(b)).toEqual([]);
@@ -14,9 +14,22 @@ test('a node that takes too long is late, and is tried again after some time', a
   await clock.advance(minuteMs);
   expect(attempts.late(b)).toEqual([b]);
   expect(attempts.late(c)).toEqual([b]);
-  await clock.advance(4 * minuteMs);
+  await clock.advance(minuteMs);
+  expect(attempts.late(undefined)).toEqual([]);
+});
+
+test('a node that is late again is passed over for half an hour', async () => {
+  const clock = new FakeClock();
+  const attempts = new Attempts(clock);
+  for (const pauseMinutes of [1, 29]) {
+    expect(attempts.late(b)).toEqual([]);
+    await clock.advance(5 * minuteMs);
+    expect(attempts.late(b)).toEqual([b]);
+    attempts.late(undefined);
+    await clock.advance(pauseMinutes * minuteMs);
+  }
   expect(attempts.late(undefined)).toEqual([b]);
-  await clock.advance(26 * minuteMs);
+  await clock.advance(minuteMs);
   expect(attempts.late(undefined)).toEqual([]);
 });
 
