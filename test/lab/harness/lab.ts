@@ -32,7 +32,17 @@ const treeOf = (options: LabOptions): 'bare' | 'curl' | 'full' => {
   return options.withCurl === true ? 'curl' : 'bare';
 };
 
-const close = (): Promise<void> => withLock(clear);
+let isOpen = false;
+
+const close = async (): Promise<void> => {
+  await withLock(clear);
+  isOpen = false;
+};
+
+/** Removes the lab if this process opened it and has not closed it. A lab that somebody else started stays. */
+export const closeOwnLab = async (): Promise<void> => {
+  if (isOpen) await close();
+};
 
 /** Boots machines. Several tests can use them one after another. */
 export const openLab = async (options: LabOptions): Promise<Lab> => {
@@ -46,6 +56,7 @@ export const openLab = async (options: LabOptions): Promise<Lab> => {
     // Shows progress, because creating the base trees takes a while.
     (line) => void process.stderr.write(`lab: ${line}\n`),
   );
+  isOpen = true;
   const machines = state.machines.map(({ name, address }) => machineOf(name, address));
   return {
     machines,

@@ -1,6 +1,7 @@
-import { afterEach, beforeAll } from 'vitest';
+import { afterEach, aroundAll, beforeAll } from 'vitest';
 
 import { measurePace, paceSentence } from '../core/pace.ts';
+import { closeOwnLab } from './lab.ts';
 import { lastEvents } from './last-events.ts';
 
 /** Measures the speed of the host before each file, to scale the deadlines. */
@@ -11,4 +12,13 @@ beforeAll(async () => {
 /** Adds the last events of the machines to a failed test, as a second error. */
 afterEach(async ({ task }) => {
   if (task.result?.state === 'fail') throw new Error(await lastEvents());
+});
+
+/** A setup that fails or runs out of time cannot close its lab. All later files would be refused. */
+aroundAll(async (runFile) => {
+  try {
+    await runFile();
+  } finally {
+    await closeOwnLab();
+  }
 });
