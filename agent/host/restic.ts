@@ -32,6 +32,21 @@ function environmentOf({ target, password, environment }: Repository): Readonly<
   };
 }
 
+/** ssh gives up after three such questions without an answer. */
+const sshAliveSeconds = 20;
+
+/**
+ * The arguments of restic with which ssh notices that an SFTP server has lost power. It would wait for two hours. restic 0.14 takes
+ * only a whole command, and splits it into words. So a target with unusual characters gets none.
+ */
+export function sshOptions(target: string): readonly string[] {
+  const [, plain, url] =
+    /^sftp:(?:(\w[\w.@-]*):|(\/\/\w[\w.-]*(?:@\w[\w.-]*)?(?::\d+)?)\/)/.exec(target) ?? [];
+  const destination = url === undefined ? plain : `ssh:${url}`;
+  if (destination === undefined) return [];
+  return [`--option=sftp.command=ssh -oServerAliveInterval=${sshAliveSeconds} ${destination} -s sftp`];
+}
+
 /** restic has made the copy, without files that were deleted meanwhile, and without paths that Linux cannot open. */
 const harmless = {
   exitCode: 3,
@@ -57,10 +72,8 @@ export function runRestic(
   source?: AsyncIterable<Uint8Array>,
 ): Promise<string> {
   const options = { signal, environment: environmentOf(repository), harmless };
-  const running =
-    source === undefined
-      ? runLong(['restic', ...words], options)
-      : feed(['restic', ...words], source, options);
+  const argv = ['restic', ...words, ...sshOptions(repository.target)] as const;
+  const running = source === undefined ? runLong(argv, options) : feed(argv, source, options);
   return running.catch((error: unknown) => {
     throw withAdvice(error, repository);
   });
@@ -110,7 +123,7 @@ export function dumpFile(
   path: string,
   signal: AbortSignal,
 ): AsyncIterable<Uint8Array> {
-  return streamOf(['restic', 'dump', '--no-lock', copy, path], {
+  return streamOf(['restic', 'dump', '--no-lock', copy, path, ...sshOptions(repository.target)], {
     signal,
     environment: environmentOf(repository),
   });

@@ -4,7 +4,7 @@ import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
 import { install } from '../../harness/cluster.ts';
 import { printFigure } from '../../harness/figure.ts';
 import { hostedPage } from '../../harness/hosted-page.ts';
-import { type LabMachine, openLab } from '../../harness/index.ts';
+import { eventually, type LabMachine, openLab } from '../../harness/index.ts';
 import { clusterOf, joinAll } from '../../harness/join.ts';
 import { startLedger } from '../../harness/ledger.ts';
 import { waitForCopies } from '../../harness/missing.ts';
@@ -81,4 +81,20 @@ test('three machines are lost at once: three new ones serve the same site from a
   expect(missing.length).toBeLessThan(written.length);
   // Rows that are written at the same time may commit in another order.
   expect(Math.min(...missing)).toBeGreaterThan(Math.max(...written) - missing.length - 5 * entriesPerSecond);
+});
+
+test('the SFTP server loses power while restic waits for it: the backup ends with an error', async () => {
+  await using lab = await openLab({ machines: 2 });
+  const [b1, store] = [lab.machine('b1'), lab.machine('b2')];
+  const target = await offerSftp(store, [b1]);
+  await install(b1);
+  await muster(b1, 'db', 'create', 'shop');
+  const key = await store.readFile('/root/.ssh/authorized_keys');
+  await store.writeFile('/root/.ssh/authorized_keys', `command="sleep infinity" ${key}`);
+  await muster(b1, 'settings', 'set', '--yes', `backup.target=${target}`);
+  const backup = b1.exec(['muster', 'backup', 'now'], { reject: false, timeoutMs: settleMs });
+  const waits = (): Promise<unknown> => store.exec(['pgrep', '--full', '^sleep infinity']);
+  await eventually('restic waits for the server', waits, { deadlineMs: settleMs });
+  await store.kill();
+  expect((await backup).stderr).toContain(`ssh root@${store.address}`);
 });
