@@ -13,6 +13,8 @@ export interface Connection {
       readonly authorized?: boolean;
       readonly remoteAddress?: string | undefined;
       readonly remotePort?: number | undefined;
+      /** Closes the connection when no data have moved for this time. */
+      setTimeout?(silenceMs: number): unknown;
       getPeerCertificate?(): { readonly subject?: { readonly CN?: string | string[] } };
       getPeerX509Certificate?(): X509Certificate | undefined;
     };

@@ -26,6 +26,9 @@ export interface HttpAnswer {
   readonly body: string;
 }
 
+/** After this silence, the kernel asks whether the machine of the server still runs. One without power closes no connection. */
+const keepAliveAfterMs = 30_000;
+
 /**
  * Sends a request. Resolves when the answer begins, whatever its status is. The caller reads the body. Rejects with
  * `NotConnected` if the request was certainly not received.
@@ -40,6 +43,7 @@ export function sendRequest({
   const send = options.protocol === 'https:' ? secureRequest : request;
   const start = (headers: Readonly<Record<string, string>>): ClientRequest => {
     const sent = send({ ...options, headers: { ...headers, ...options.headers } }, resolve);
+    sent.setSocketKeepAlive(true, keepAliveAfterMs);
     const isConnected = watchConnection(sent, { connect: connectMs, secureConnect: secureMs });
     return sent.on('error', (error) =>
       reject(isConnected() ? error : new NotConnected(error.message, { cause: error })),

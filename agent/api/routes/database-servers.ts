@@ -12,6 +12,12 @@ import { viewOf } from './view.ts';
 /** `prepared`: the data are made consistent here, because the MariaDB of the other node is of a later version. */
 const CloneQuery = z.strictObject({ prepared: z.int().min(0).max(1).default(0) });
 
+/**
+ * A copy blocks all other copies and backups of this server. A receiver that still runs gives up after 15 s of silence. Node.js
+ * waits twice as long as this if a write is unfinished.
+ */
+const cloneSilenceMs = 20_000;
+
 /** `/v1/database`: the database servers themselves, and the choice of the primary. */
 export function serverRoutes(app: App, { handle, access }: Pick<AppParts, 'handle' | 'access'>): void {
   const { server } = handle;
@@ -37,6 +43,7 @@ export function serverRoutes(app: App, { handle, access }: Pick<AppParts, 'handl
       const node = viewOf(handle).nodes.find(({ record }) => record.id === certifiedNode(c.env));
       if (node?.roles.includes('db') !== true) throw roleMissing();
       const { prepared } = parse(CloneQuery, queryOf(c.req.queries()));
+      c.env.incoming?.socket?.setTimeout?.(cloneSilenceMs);
       return new Response(await server.backup(prepared === 1), {
         headers: { 'content-type': 'application/octet-stream' },
       });
