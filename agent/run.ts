@@ -25,6 +25,7 @@ import { keepSessionCopies } from './apps/session-copies.ts';
 import { watchVisits } from './apps/watch-visits.ts';
 import { startFencing } from './database/fencing.ts';
 import { keepReplicating } from './database/keep-replicating.ts';
+import { endLostSessions } from './database/lost-sessions.ts';
 import { startReplicationHeartbeat } from './database/replication-heartbeat.ts';
 import { freeStuckWrites } from './database/stuck-writes.ts';
 import { followView } from './follow-view.ts';
@@ -162,6 +163,7 @@ async function runParts(input: AgentInput): Promise<void> {
       }),
     'the roles': () => loops.ended(),
     'the replication': () => keepReplicating({ ...host, ...parts, sql: systemSql }),
+    'the sessions of failed machines': () => endLostSessions({ ...host, ...parts, sql: systemSql }),
     'the heartbeat of the database': () =>
       startReplicationHeartbeat({
         ...host,

@@ -104,6 +104,12 @@ export const blockingSessions = [
   "SELECT 1 FROM information_schema.PROCESSLIST WHERE user = 'system user' AND state LIKE 'Waiting for table %lock'))",
 ].join(' ');
 
+/**
+ * Lists the sessions of applications that wait for their client. Any other session may wait for the acknowledgement of a replica,
+ * and its end would show a write that only this server has.
+ */
+export const idleSessions = `SELECT id, SUBSTRING_INDEX(host, ':', 1) AS address FROM ${applicationSessions} AND command = 'Sleep'`;
+
 /** Closing waits this many seconds for running statements. If they do not end, the move is given up. */
 const closeWaitSeconds = 3;
 

@@ -88,6 +88,12 @@ const queryCounts = [
   'performance_schema_events_statements_history_long_size = 0',
 ];
 
+/**
+ * The session of a machine that does not answer ends after 30 s, and not after two hours. The agent usually ends it earlier
+ * (agent/database/lost-sessions.ts), so these settings wait for the next restart too.
+ */
+const keepAlive = ['tcp_keepalive_time = 10', 'tcp_keepalive_interval = 2', 'tcp_keepalive_probes = 10'];
+
 /** Settings that the running server accepts by a statement. They are in the file for its next start. */
 function lastingText({ bufferPoolMiB, connections, settings }: ServerInput): string {
   return lines(
@@ -102,7 +108,7 @@ function lastingText({ bufferPoolMiB, connections, settings }: ServerInput): str
 }
 
 export function serverConfig(input: ServerInput): string {
-  return `${ownedBy('db')}\n${fixedText(input)}${lastingText(input)}${lines(...queryCounts)}`;
+  return `${ownedBy('db')}\n${fixedText(input)}${lastingText(input)}${lines(...queryCounts, ...keepAlive)}`;
 }
 
 /**
