@@ -31,6 +31,7 @@ import { freeStuckWrites } from './database/stuck-writes.ts';
 import { followView } from './follow-view.ts';
 import { createHost, type Host } from './host/index.ts';
 import { lockAgent } from './host/lock.ts';
+import { isMachineGone } from './host/machine-gone.ts';
 import { askOutside } from './host/outside.ts';
 import { sortFormer, takePlaced } from './host/placed-files.ts';
 import { systemSql } from './host/sql.ts';
@@ -163,7 +164,8 @@ async function runParts(input: AgentInput): Promise<void> {
       }),
     'the roles': () => loops.ended(),
     'the replication': () => keepReplicating({ ...host, ...parts, sql: systemSql }),
-    'the sessions of failed machines': () => endLostSessions({ ...host, ...parts, sql: systemSql }),
+    'the sessions of failed machines': () =>
+      endLostSessions({ ...host, ...parts, sql: systemSql, isMachineGone }),
     'the heartbeat of the database': () =>
       startReplicationHeartbeat({
         ...host,

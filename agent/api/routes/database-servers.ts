@@ -43,8 +43,9 @@ export function serverRoutes(app: App, { handle, access }: Pick<AppParts, 'handl
       const node = viewOf(handle).nodes.find(({ record }) => record.id === certifiedNode(c.env));
       if (node?.roles.includes('db') !== true) throw roleMissing();
       const { prepared } = parse(CloneQuery, queryOf(c.req.queries()));
+      const copy = await server.backup(prepared === 1);
       c.env.incoming?.socket?.setTimeout?.(cloneSilenceMs);
-      return new Response(await server.backup(prepared === 1), {
+      return new Response(copy, {
         headers: { 'content-type': 'application/octet-stream' },
       });
     });

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { waitUntilHealthy } from '../../harness/cluster.ts';
+import { idleSessions } from '../../../../roles/db/statements.ts';
+import { statusOf, waitUntilHealthy } from '../../harness/cluster.ts';
 import { type Account, createLedger } from '../../harness/db-cluster.ts';
 import { queryServer } from '../../harness/db-servers.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
@@ -67,12 +68,18 @@ test('a web node loses power while ten of its pages want one row, and one has lo
     (await b1.exec(['flock', '--nonblock', file, 'true'], { reject: false })).exitCode === 0;
   await eventually('b2 has locked the file', async () => !(await isFree()), patient);
   await lockOnB2(10);
+  expect(await queryServer(b1, idleSessions), 'sessions that may be ended').toHaveLength(1);
   await lose(b2, { 'the row is free': lockOnB1, 'the file is free': isFree });
 });
 
-test('a web node loses power in a transaction, while the agent of the primary is stopped', async () => {
+test('a transaction stays while its machine runs, and ends after a power loss even without any agent', async () => {
   onTestFinished(heal);
   await lockOnB2(1);
+  for (const unit of ['muster', 'haproxy', 'apache2']) await b2.exec(['systemctl', 'stop', unit]);
+  const isDead = async (): Promise<boolean> =>
+    (await statusOf(b1)).nodes.some(({ verdict }) => verdict === 'dead');
+  await eventually('b2 counts as dead', isDead, patient);
+  await expect(lockOnB1()).rejects.toMatchObject({ code: 'ER_LOCK_WAIT_TIMEOUT' });
   await b1.exec(['systemctl', 'stop', 'muster']);
   await lose(b2, { 'the row is free': lockOnB1 });
 });

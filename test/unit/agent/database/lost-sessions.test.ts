@@ -1,60 +1,35 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { endLostSessions } from '../../../../agent/database/lost-sessions.ts';
-import type { Verdict, View } from '../../../../roles/model/view.ts';
+import type { Verdict } from '../../../../roles/model/view.ts';
 import { FakeClock, settle } from '../../../support/fake-clock.ts';
-import { nodeOf, recordOf, viewOf } from '../../../support/sketches.ts';
+import { recordOf, viewOf } from '../../../support/sketches.ts';
 
-const viewWith = (verdict: Verdict): View => viewOf({ ordinal: 1, roles: ['db'] }, { ordinal: 2, verdict });
-
-/** Shows each view for two seconds. Nodes 1 and 2 have a session each, with their number. Returns those that remain. */
-async function sessionsAfter(views: readonly View[]): Promise<number[]> {
+test.each<[Verdict, 'gone' | 'running', number[]]>([
+  ['unreachable', 'gone', [1]],
+  ['dead', 'gone', [1]],
+  ['unreachable', 'running', [1, 2, 3, 4]],
+  ['dead', 'running', [1, 2, 3, 4]],
+  ['suspect', 'gone', [1, 2, 3, 4]],
+])('node 2 is %s, and its machine is %s: the sessions %j remain', async (verdict, machine, remaining) => {
   const [clock, ended] = [new FakeClock(), new AbortController()];
   onTestFinished(() => ended.abort());
-  let sessions = [1, 2].map((id) => ({ id, address: recordOf(id).address }));
-  let present: View | undefined;
+  let sessions = [1, 2, 2, 2].map((node, index) => ({ id: index + 1, address: recordOf(node).address }));
   void endLostSessions({
     clock,
     random: { next: () => 0.5 },
     signal: ended.signal,
     journal: { tell: async () => undefined },
-    view: () => present,
+    view: () => viewOf({ ordinal: 1, roles: ['db'] }, { ordinal: 2, verdict }),
+    isMachineGone: async () => machine === 'gone',
     sql: {
       run: async ([statement]) => {
         sessions = sessions.filter(({ id }) => statement !== `KILL ${id}`);
-        return [sessions];
+        // Only one session of node 2 is idle. The others wait for its lock.
+        return [sessions.slice(0, 2)];
       },
     },
   });
   await settle();
-  for (present of views) await clock.advance(2_000);
-  return sessions.map(({ id }) => id);
-}
-
-test.each<[Verdict[], number[]]>([
-  [['unreachable', 'unreachable', 'unreachable'], [1]],
-  [
-    ['unreachable', 'alive', 'unreachable'],
-    [1, 2],
-  ],
-  [
-    ['suspect', 'suspect', 'suspect'],
-    [1, 2],
-  ],
-  [
-    ['unmanaged', 'unmanaged', 'unmanaged'],
-    [1, 2],
-  ],
-  [
-    ['dead', 'dead', 'dead'],
-    [1, 2],
-  ],
-])('node 2 is %j: the sessions %j remain', async (verdicts, remaining) => {
-  expect(await sessionsAfter(verdicts.map(viewWith))).toEqual(remaining);
-});
-
-test('a node that has taken the address of a failed one keeps its sessions', async () => {
-  const before = viewWith('unreachable');
-  const third = { ...nodeOf({ ordinal: 3 }), record: { ...recordOf(3), address: recordOf(2).address } };
-  const view = { ...before, nodes: [...before.nodes, third] };
-  expect(await sessionsAfter([view, view, view])).toEqual([1, 2]);
+  await clock.advance(500);
+  expect(sessions.map(({ id }) => id)).toEqual(remaining);
 });
