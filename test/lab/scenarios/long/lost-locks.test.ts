@@ -76,10 +76,10 @@ test('a transaction stays while its machine runs, and ends after a power loss ev
   onTestFinished(heal);
   await lockOnB2(1);
   for (const unit of ['muster', 'haproxy', 'apache2']) await b2.exec(['systemctl', 'stop', unit]);
-  const isDead = async (): Promise<boolean> =>
-    (await statusOf(b1)).nodes.some(({ verdict }) => verdict === 'dead');
-  await eventually('b2 counts as dead', isDead, patient);
-  await expect(lockOnB1()).rejects.toMatchObject({ code: 'ER_LOCK_WAIT_TIMEOUT' });
+  const isUnreachable = async (): Promise<boolean> =>
+    (await statusOf(b1)).nodes.some(({ verdict }) => verdict === 'unreachable');
+  await eventually('b2 counts as unreachable', isUnreachable, patient);
+  await expect(queryServer(b1, `${lockRow} WAIT 15`)).rejects.toMatchObject({ code: 'ER_LOCK_WAIT_TIMEOUT' });
   await b1.exec(['systemctl', 'stop', 'muster']);
   await lose(b2, { 'the row is free': lockOnB1 });
 });
