@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { createHash, randomInt } from 'node:crypto';
 import { request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -43,6 +43,9 @@ export interface Ledger {
 }
 
 const timeoutMs = 20_000;
+
+/** The requests name this many visitors. A balancer believes them only if the host is in `balancer.trusted`. */
+const visitorCount = 20;
 
 /**
  * Writes entries and uploads at a constant rate, and remembers each one that was acknowledged. All of these must
@@ -131,8 +134,9 @@ async function send(
 ): Promise<Answered> {
   const { promise, resolve, reject } = Promise.withResolvers<Answered>();
   const signal = AbortSignal.timeout(scaled(timeoutMs));
+  const visitor = `192.0.2.${1 + randomInt(visitorCount)}`;
   const asked = request(
-    { host: address, path, method, headers: { host }, agent: false, signal },
+    { host: address, path, method, headers: { host, 'x-forwarded-for': visitor }, agent: false, signal },
     (response) => {
       const { statusCode = 0, headers } = response;
       const attempts = Number(headers['x-attempts'] ?? 1);

@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { GATEWAY } from '../../core/address.ts';
 import type { CommandResult } from '../../core/run.ts';
 import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
 import { clientOf, eventsOf, install, statusOf, waitUntilHealthy } from '../../harness/cluster.ts';
@@ -110,6 +111,8 @@ describe('three machines with Debian 12 and a site in use', () => {
       await receiveWithoutSync(machine);
     }
     await clusterOf(lab, 3, { vip });
+    // Writes wait during a switchover. If all came from one address, they would exceed its limit of open requests.
+    await muster(lab.machine('b1'), 'settings', 'set', `balancer.trusted=[${GATEWAY}]`);
     await deploySample(lab.machine('b1'));
     await waitForCopies(lab.machine('b1'), settleMs);
     return lab;
