@@ -1,6 +1,7 @@
 import { constants } from 'node:crypto';
 import { createServer as createHttpServer, type RequestListener } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
+import type { Socket } from 'node:net';
 import { dirname } from 'node:path';
 import { getRequestListener } from '@hono/node-server';
 import type { Certificates } from '../../coordinator/protocol/peer-client.ts';
@@ -27,7 +28,7 @@ export interface NetworkPlace extends Pick<LocalPlace, 'onError'> {
 
 export interface SecureListener extends Listener {
   readonly port: number;
-  /** Uses renewed certificates for new connections. */
+  /** Uses renewed certificates for new connections. Older ones end after their next answer. */
   reload(certificates: Certificates): void;
 }
 
@@ -56,13 +57,22 @@ export async function serveSecure(app: App, where: NetworkPlace): Promise<Secure
   const options = { ...limits, ...secure, ...contextOf(certificates), handshakeTimeout: handshakeTimeoutMs };
   const server = createHttpsServer(options, listenerOf(app));
   limitConnections(server);
+  // TLS checks a client only once. A connection in constant use would keep that result after the authority has changed.
+  let sinceReload = new WeakSet<Socket>();
+  server.on('secureConnection', (socket) => sinceReload.add(socket));
+  server.prependListener('request', ({ socket }, response) => {
+    if (!sinceReload.has(socket)) response.setHeader('connection', 'close');
+  });
   const listen = (): void => void server.listen(port, address);
   const listener = await start(server, `${address}:${String(port)}`, listen, onError);
   const bound = server.address();
   return {
     ...listener,
     port: typeof bound === 'object' && bound !== null ? bound.port : port,
-    reload: (renewed) => server.setSecureContext(contextOf(renewed)),
+    reload: (renewed) => {
+      server.setSecureContext(contextOf(renewed));
+      sinceReload = new WeakSet();
+    },
   };
 }
 

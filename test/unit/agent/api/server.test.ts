@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { mkdtemp, rm, stat, truncate, writeFile } from 'node:fs/promises';
 import { request as httpRequest, type RequestOptions } from 'node:http';
-import { request as httpsRequest } from 'node:https';
+import { Agent, request as httpsRequest } from 'node:https';
 import { connect, createServer as createTcpServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -210,6 +210,30 @@ test('new connections get the renewed certificate', async () => {
   listener.reload(await certificatesOf(authority));
 
   expect((await call()).status).toBe(200);
+});
+
+test('a client that keeps its connection is checked again when the authority changes', async () => {
+  const certificates = await certificatesOf(authority);
+  const listener = await serveSecure(app('certified'), {
+    address: '127.0.0.1',
+    port: 0,
+    certificates,
+    onError,
+  });
+  listeners.push(listener);
+  const { certificate: cert, key, authority: ca } = certificates;
+  const agent = new Agent({ keepAlive: true, maxSockets: 1, cert, key, ca });
+  const call = (): Promise<Reply> =>
+    send(httpsRequest, { host: '127.0.0.1', port: listener.port, path: '/v1/status', agent });
+  const statusWith = async (trusted: Authority): Promise<number | undefined> => {
+    listener.reload({ ...certificates, authority: trusted.certificatePem });
+    await call();
+    return (await call()).status;
+  };
+
+  expect(await statusWith(authority)).toBe(200);
+  expect(await statusWith(otherAuthority)).toBe(401);
+  expect(await statusWith(authority)).toBe(200);
 });
 
 test('the error for a port in use names address and port', async () => {
