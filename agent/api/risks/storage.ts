@@ -90,6 +90,13 @@ function missingCopies(view: View, storage: StorageView): Risk[] {
     const sentence = `Most copies of the common files are down (${names}): pages work, but uploaded files are not available.`;
     return [{ code: 'files-away', sentence, next: `switch ${names} on` }];
   }
+  if (gone.every((id) => (nodeOf(view, id)?.verdict ?? 'left') === 'left')) {
+    const sentence =
+      'A copy of the common files was on a node that has been removed: the files stay available while the other two copies are up.';
+    const next =
+      'wait until another node has taken over the copy; if none can, join a machine: muster token create';
+    return [{ code: 'copies-away', sentence, next }];
+  }
   const sentence = `The copies of the common files on ${names} are down: the files stay available while two of three copies are up.`;
   return [
     {

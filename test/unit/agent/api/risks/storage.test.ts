@@ -100,3 +100,16 @@ it.each([
   const view: View = { ...viewOf({ ordinal: 1 }), nodes: [node(1, { web: { shared: 'silent' } })], storage };
   expect(storageRisks(view).find(({ code }) => code === 'storage-silent')?.next).toBe(next);
 });
+
+it.each([
+  { what: 'is off', third: [node(3, {}, 'unreachable')], next: 'switch the node on' },
+  { what: 'has left', third: [node(3, {}, 'left')], next: 'muster token create' },
+  { what: 'is no longer known', third: [], next: 'muster token create' },
+])('the next step for a copy whose node $what', ({ third, next }) => {
+  const view: View = {
+    ...viewOf({ ordinal: 1 }),
+    nodes: [node(1), node(2), ...third],
+    storage: volume(1, 2, 3),
+  };
+  expect(storageRisks(view).find(({ code }) => code === 'copies-away')?.next).toContain(next);
+});
