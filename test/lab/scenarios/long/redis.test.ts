@@ -70,7 +70,9 @@ describe('the Redis of an application', () => {
     const { stdout } = await muster(b1, 'app', 'run', 'shop', '--', 'printenv', 'REDIS_PORT');
     for (const node of nodes) {
       expect(await ask(node, 'thief')).toBe('empty');
-      expect(await ask(node, 'thief', `?port=${stdout.trim()}`)).toContain('NOAUTH');
+      expect(await ask(node, 'thief', `?port=${stdout.trim()}`)).toBe('Connection refused');
+      // The firewall lets the owner through, so this shows that Redis also needs the password.
+      expect(await ask(node, 'shop', `?port=${stdout.trim()}`)).toContain('NOAUTH');
     }
   });
 
