@@ -42,7 +42,15 @@ export default defineConfig({
   test: {
     reporters: [new TestReporter(obstacle)],
     projects: [
-      { test: { ...common, name: 'unit', include: ['test/unit/**/*.test.ts', 'test/architecture.test.ts'] } },
+      {
+        test: {
+          ...common,
+          name: 'unit',
+          include: ['test/unit/**/*.test.ts', 'test/architecture.test.ts'],
+          // These tests expect the names and addresses of the first lab, whichever lab the scenarios use.
+          env: { MUSTER_LAB: '0' },
+        },
+      },
       { test: { ...common, name: 'simulation', include: ['test/simulation/**/*.test.ts'] } },
       labOn('13', 'lab', 'test/lab/scenarios/*.test.ts'),
       labOn('12', 'lab-all-12', 'test/lab/scenarios/**/*.test.ts'),
