@@ -112,7 +112,7 @@ describe('three machines with Debian 12 and a site in use', () => {
     }
     await clusterOf(lab, 3, { vip });
     // Writes wait during a switchover. If all came from one address, they would exceed its limit of open requests.
-    await muster(lab.machine('b1'), 'settings', 'set', `balancer.trusted=[${GATEWAY}]`);
+    await muster(lab.machine('b1'), 'settings', 'set', `balancer.trusted=[${GATEWAY}]`, '--yes');
     await deploySample(lab.machine('b1'));
     await waitForCopies(lab.machine('b1'), settleMs);
     return lab;
