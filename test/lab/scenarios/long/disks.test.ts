@@ -96,17 +96,20 @@ describe('disks and restored machines', () => {
   test('the primary is restored from a backup: it stays closed, and a replica with the latest data takes over', async () => {
     const primary = await stage.movePrimaryOffB1();
     const folders = ['var/lib/muster', 'etc/muster'];
-    const stop = ['systemctl', 'stop', 'muster', 'mariadb', 'muster-etcd'];
-    await primary.exec(stop);
-    await primary.exec(['tar', '-C', '/', '-cf', '/srv/night.tar', 'srv/mysql', ...folders]);
-    await primary.exec(['systemctl', 'start', 'muster']);
-    await stage.waitUntilReady();
+    // All agents are stopped meanwhile. On a slow host, they would replace the primary before it is back.
+    const whileStopped = async (command: string[]): Promise<void> => {
+      await Promise.all(stage.all.map((machine) => machine.exec(['systemctl', 'stop', 'muster'])));
+      await primary.exec(['systemctl', 'stop', 'mariadb', 'muster-etcd']);
+      await primary.exec(command);
+      await primary.exec(['systemctl', 'start', 'mariadb']);
+      await Promise.all(stage.all.map((machine) => machine.exec(['systemctl', 'start', 'muster'])));
+    };
+    await whileStopped(['tar', '-C', '/', '-cf', '/srv/night.tar', 'srv/mysql', ...folders]);
+    expect(await stage.waitUntilReady()).toBe(primary);
     const writing = await stage.startWrites(primary);
     const report = await writing.stop();
-    await primary.exec(stop);
     const restore = `cd / && find srv/mysql -mindepth 1 -delete; rm -rf ${folders.join(' ')}; tar -xpf /srv/night.tar`;
-    await primary.exec(['sh', '-c', restore]);
-    await primary.exec(['systemctl', 'start', 'muster']);
+    await whileStopped(['sh', '-c', restore]);
     await riskOn(b1, 'primary-outdated');
     const { servers } = await serversSeenBy(b1);
     expect(servers.find((one) => one.name === primary.name)?.server.serves).toBe('outdated');
