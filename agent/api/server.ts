@@ -1,6 +1,6 @@
 import { constants } from 'node:crypto';
 import { createServer as createHttpServer, type RequestListener } from 'node:http';
-import { createServer as createHttpsServer } from 'node:https';
+import { createServer as createHttpsServer, type Server } from 'node:https';
 import type { Socket } from 'node:net';
 import { dirname } from 'node:path';
 import { getRequestListener } from '@hono/node-server';
@@ -57,12 +57,7 @@ export async function serveSecure(app: App, where: NetworkPlace): Promise<Secure
   const options = { ...limits, ...secure, ...contextOf(certificates), handshakeTimeout: handshakeTimeoutMs };
   const server = createHttpsServer(options, listenerOf(app));
   limitConnections(server);
-  // TLS checks a client only once. A connection in constant use would keep that result after the authority has changed.
-  let sinceReload = new WeakSet<Socket>();
-  server.on('secureConnection', (socket) => sinceReload.add(socket));
-  server.prependListener('request', ({ socket }, response) => {
-    if (!sinceReload.has(socket)) response.setHeader('connection', 'close');
-  });
+  const retireConnections = trackConnections(server);
   const listen = (): void => void server.listen(port, address);
   const listener = await start(server, `${address}:${String(port)}`, listen, onError);
   const bound = server.address();
@@ -71,9 +66,29 @@ export async function serveSecure(app: App, where: NetworkPlace): Promise<Secure
     port: typeof bound === 'object' && bound !== null ? bound.port : port,
     reload: (renewed) => {
       server.setSecureContext(contextOf(renewed));
-      sinceReload = new WeakSet();
+      retireConnections();
     },
   };
+}
+
+/**
+ * Returns a function after which all open connections end with their next answer. TLS checks a client only once, with the
+ * authority that it had when it accepted the TCP connection. A connection in constant use would keep that result.
+ */
+function trackConnections(server: Server): () => void {
+  const current = new Set<string>();
+  // The TCP socket and the TLS socket of a connection are different objects.
+  const idOf = (socket: Socket): string =>
+    [socket.localAddress, socket.remoteAddress, socket.remotePort].join(' ');
+  server.on('connection', (socket: Socket) => {
+    const id = idOf(socket);
+    current.add(id);
+    socket.once('close', () => current.delete(id));
+  });
+  server.prependListener('request', ({ socket }, response) => {
+    if (!current.has(idOf(socket))) response.setHeader('connection', 'close');
+  });
+  return () => current.clear();
 }
 
 /**

@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { createReadStream } from 'node:fs';
 import { mkdtemp, rm, stat, truncate, writeFile } from 'node:fs/promises';
 import { request as httpRequest, type RequestOptions } from 'node:http';
@@ -6,6 +7,7 @@ import { connect, createServer as createTcpServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { connect as connectTls } from 'node:tls';
 import { afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import type { Access } from '../../../../agent/api/access.ts';
 import type { Listener } from '../../../../agent/api/listener.ts';
@@ -234,6 +236,32 @@ test('a client that keeps its connection is checked again when the authority cha
   expect(await statusWith(authority)).toBe(200);
   expect(await statusWith(otherAuthority)).toBe(401);
   expect(await statusWith(authority)).toBe(200);
+  await expect
+    .poll(() => Object.values(agent.freeSockets).flat(), { message: 'a new connection is kept' })
+    .toHaveLength(1);
+});
+
+test('a client that delays its handshake until the authority has changed cannot keep its connection', async () => {
+  const certificates = await certificatesOf(authority);
+  const listener = await serveSecure(app('certified'), {
+    address: '127.0.0.1',
+    port: 0,
+    certificates,
+    onError,
+  });
+  listeners.push(listener);
+  const { certificate: cert, key, authority: ca } = certificates;
+  const target = { host: '127.0.0.1', port: listener.port, cert, key, ca };
+  const socket = connect(target);
+  await once(socket, 'connect');
+  // The server accepts connections in their order. So after this answer, it has accepted the first one.
+  await send(httpsRequest, { ...target, path: '/healthz' });
+
+  listener.reload({ ...certificates, authority: otherAuthority.certificatePem });
+
+  const late = connectTls({ ...target, socket });
+  late.write('GET /v1/status HTTP/1.1\r\nHost: node\r\n\r\n');
+  expect(String(await once(late, 'data'))).toMatch(/^connection: close/im);
 });
 
 test('the error for a port in use names address and port', async () => {
