@@ -183,7 +183,6 @@ export class RoleCycle {
     const subject = unit ?? (isPlainFile(step) ? step.file.path : undefined);
     try {
       const outcome = await execute(this.#parts, step, view);
-      if (step.kind === 'command' || step.kind === 'service') this.#kept.forget();
       const waits = step.kind === 'await' || step.kind === 'vacant';
       if (!outcome.done) return waits ? await this.#waits(step, outcome.deferred) : outcome.deferred;
       // The end of a wait is not reported, because the step that waited follows.
@@ -192,6 +191,9 @@ export class RoleCycle {
       return undefined;
     } catch (error) {
       return await this.#trouble(asMusterError(error), subject);
+    } finally {
+      // A step that has failed may have done a part of its work.
+      if (step.kind === 'command' || step.kind === 'service') this.#kept.forget();
     }
   }
 

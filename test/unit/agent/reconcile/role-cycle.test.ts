@@ -83,22 +83,27 @@ describe('a cycle', () => {
     expect(eventsIn(machine.journal).at(-1)).toBe('healed: web.service-recovered');
   });
 
-  it('asks a program again after it has started a service', async () => {
-    const { machine } = await settled();
-    const asked: Question = {
-      kind: 'program',
-      argv: ['state'],
-      timeoutMs: 1_000,
-      kept: { file: vhost, forMs: 60_000 },
-    };
-    const role: typeof web = { ...web, wants: (input) => ({ ...web.wants(input), questions: { asked } }) };
-    const cycle = new RoleCycle(role, machine, machine.journal);
-    machine.questions.answers.set('state', { ok: true, status: 0, text: '' });
-    await machine.clock.advance(10_000);
-    machine.services.crash('apache2.service');
-    await cycle.run(() => ({ view, settings }), ignore);
-    expect(machine.questions.asked.filter((key) => key === 'state')).toHaveLength(2);
-  });
+  it.each(['works', 'fails'])(
+    'asks a program again after the start of a service that %s',
+    async (outcome) => {
+      const { machine } = await settled();
+      const asked: Question = {
+        kind: 'program',
+        argv: ['state'],
+        timeoutMs: 1_000,
+        kept: { file: vhost, forMs: 60_000 },
+      };
+      const role: typeof web = { ...web, wants: (input) => ({ ...web.wants(input), questions: { asked } }) };
+      const cycle = new RoleCycle(role, machine, machine.journal);
+      machine.questions.answers.set('state', { ok: true, status: 0, text: '' });
+      await machine.clock.advance(10_000);
+      machine.services.crash('apache2.service');
+      if (outcome === 'fails') machine.services.failures.set('start apache2.service', 'it ends at once');
+      await cycle.run(() => ({ view, settings }), ignore);
+      await cycle.dryRun(view, settings);
+      expect(machine.questions.asked.filter((key) => key === 'state')).toHaveLength(2);
+    },
+  );
 
   it('starts a service only after dpkg has replaced its package', async () => {
     const { machine, cycle } = await settled();
