@@ -56,7 +56,7 @@ async function lose(machine: LabMachine, checks: Record<string, () => Promise<un
 
 async function heal(): Promise<void> {
   await b1.exec(['systemctl', 'start', 'muster']);
-  await b2.start();
+  if ((await b2.state()) === 'off') await b2.start();
   for (const node of [b2, b1]) await waitUntilHealthy(node, patient.deadlineMs);
 }
 
