@@ -34,6 +34,10 @@ export function limitConnections(server: Server): void {
   });
 }
 
-function endOf({ remoteAddress = '', remotePort = 0 }: Socket): { address: string; id: string } {
-  return { address: remoteAddress, id: `${remoteAddress} ${String(remotePort)}` };
+/** The client's address, and an id that the TCP socket and the TLS socket of a connection have in common. */
+export function endOf({ localAddress, remoteAddress = '', remotePort = 0 }: Socket): {
+  address: string;
+  id: string;
+} {
+  return { address: remoteAddress, id: [localAddress, remoteAddress, remotePort].join(' ') };
 }

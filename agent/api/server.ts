@@ -8,7 +8,7 @@ import type { Certificates } from '../../coordinator/protocol/peer-client.ts';
 import { MusterError } from '../../roles/model/errors.ts';
 import type { Files } from '../../roles/model/ports.ts';
 import { isOpen } from '../host/await-agent.ts';
-import { limitConnections } from './connection-limit.ts';
+import { endOf, limitConnections } from './connection-limit.ts';
 import { type Listener, limits, start } from './listener.ts';
 import type { App } from './router-parts.ts';
 
@@ -77,16 +77,13 @@ export async function serveSecure(app: App, where: NetworkPlace): Promise<Secure
  */
 function trackConnections(server: Server): () => void {
   const current = new Set<string>();
-  // The TCP socket and the TLS socket of a connection are different objects.
-  const idOf = (socket: Socket): string =>
-    [socket.localAddress, socket.remoteAddress, socket.remotePort].join(' ');
   server.on('connection', (socket: Socket) => {
-    const id = idOf(socket);
+    const { id } = endOf(socket);
     current.add(id);
     socket.once('close', () => current.delete(id));
   });
   server.prependListener('request', ({ socket }, response) => {
-    if (!current.has(idOf(socket))) response.setHeader('connection', 'close');
+    if (!current.has(endOf(socket).id)) response.setHeader('connection', 'close');
   });
   return () => current.clear();
 }
