@@ -13,7 +13,7 @@ import type { Access } from '../../../../agent/api/access.ts';
 import type { Listener } from '../../../../agent/api/listener.ts';
 import { createApp } from '../../../../agent/api/router.ts';
 import type { App } from '../../../../agent/api/router-parts.ts';
-import { serveLocal, serveSecure } from '../../../../agent/api/server.ts';
+import { type SecureListener, serveLocal, serveSecure } from '../../../../agent/api/server.ts';
 import { Accounts } from '../../../../agent/host/accounts.ts';
 import { type Authority, createAuthority, issueCertificate } from '../../../../agent/host/certificates.ts';
 import { SystemFiles } from '../../../../agent/host/files.ts';
@@ -60,6 +60,17 @@ function app(access: Access): App {
 
 async function local(): Promise<Listener> {
   const listener = await serveLocal(app('local'), { path, files, onError });
+  listeners.push(listener);
+  return listener;
+}
+
+async function secure(certificates: Certificates): Promise<SecureListener> {
+  const listener = await serveSecure(app('certified'), {
+    address: '127.0.0.1',
+    port: 0,
+    certificates,
+    onError,
+  });
   listeners.push(listener);
   return listener;
 }
@@ -160,13 +171,7 @@ test('a client that follows events gets them at once, and its disconnect is noti
 
 test('over the network, a member is identified by its certificate', async () => {
   const member = await certificatesOf(authority);
-  const listener = await serveSecure(app('certified'), {
-    address: '127.0.0.1',
-    port: 0,
-    certificates: member,
-    onError,
-  });
-  listeners.push(listener);
+  const listener = await secure(member);
   const ca = authority.certificatePem;
   const base = { host: '127.0.0.1', port: listener.port, ca };
   const foreign = await certificatesOf(otherAuthority);
@@ -193,13 +198,7 @@ test('over the network, a member is identified by its certificate', async () => 
 });
 
 test('new connections get the renewed certificate', async () => {
-  const listener = await serveSecure(app('certified'), {
-    address: '127.0.0.1',
-    port: 0,
-    certificates: await certificatesOf(otherAuthority),
-    onError,
-  });
-  listeners.push(listener);
+  const listener = await secure(await certificatesOf(otherAuthority));
   const call = (): Promise<Reply> =>
     send(httpsRequest, {
       host: '127.0.0.1',
@@ -216,13 +215,7 @@ test('new connections get the renewed certificate', async () => {
 
 test('a client that keeps its connection is checked again when the authority changes', async () => {
   const certificates = await certificatesOf(authority);
-  const listener = await serveSecure(app('certified'), {
-    address: '127.0.0.1',
-    port: 0,
-    certificates,
-    onError,
-  });
-  listeners.push(listener);
+  const listener = await secure(certificates);
   const { certificate: cert, key, authority: ca } = certificates;
   const agent = new Agent({ keepAlive: true, maxSockets: 1, cert, key, ca });
   const call = (): Promise<Reply> =>
@@ -243,13 +236,7 @@ test('a client that keeps its connection is checked again when the authority cha
 
 test('a client that delays its handshake until the authority has changed cannot keep its connection', async () => {
   const certificates = await certificatesOf(authority);
-  const listener = await serveSecure(app('certified'), {
-    address: '127.0.0.1',
-    port: 0,
-    certificates,
-    onError,
-  });
-  listeners.push(listener);
+  const listener = await secure(certificates);
   const { certificate: cert, key, authority: ca } = certificates;
   const target = { host: '127.0.0.1', port: listener.port, cert, key, ca };
   const socket = connect(target);
