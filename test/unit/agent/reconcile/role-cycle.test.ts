@@ -100,7 +100,8 @@ describe('a cycle', () => {
       machine.services.crash('apache2.service');
       if (outcome === 'fails') machine.services.failures.set('start apache2.service', 'it ends at once');
       await cycle.run(() => ({ view, settings }), ignore);
-      await cycle.dryRun(view, settings);
+      // A cycle ends at a failed step, so only the next observation asks again.
+      if (outcome === 'fails') await cycle.dryRun(view, settings);
       expect(machine.questions.asked.filter((key) => key === 'state')).toHaveLength(2);
     },
   );
