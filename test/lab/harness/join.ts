@@ -5,7 +5,7 @@ import { install, installDeadlineMs } from './cluster.ts';
 import type { Lab } from './lab.ts';
 import { withLastEvents } from './last-events.ts';
 import type { LabMachine } from './machine.ts';
-import { limitToPages } from './operator.ts';
+import { limitToPages, muster } from './operator.ts';
 
 /** After the last join, muster assigns roles and copies databases and files. */
 const settleMs = 180_000;
@@ -50,13 +50,13 @@ export async function joinAll(first: LabMachine, others: readonly LabMachine[]):
 
 /**
  * Creates a cluster of the first machines of a lab: installs b1 and joins the others at the same time. Returns when
- * all of them are healthy. With `keepTo: 'pages'`, web servers get most of the memory, and so enough PHP workers for
- * the visitors even while a machine is off.
+ * all of them are healthy. With `limitTo: 'pages'`, web servers get most of the memory, and so enough PHP workers for
+ * the visitors even while a machine is off. A test that needs all roles sets `phpWorkers` for each node instead.
  */
 export async function clusterOf(
   lab: Lab,
   count: number,
-  how: { readonly vip?: string; readonly limitTo?: 'pages' } = {},
+  how: { readonly vip?: string; readonly limitTo?: 'pages'; readonly phpWorkers?: number } = {},
 ): Promise<readonly LabMachine[]> {
   const nodes = lab.machines.slice(0, count);
   const [first, ...others] = nodes;
@@ -64,6 +64,8 @@ export async function clusterOf(
   await withLastEvents(async () => {
     await install(first, how.vip === undefined ? [] : ['--vip', how.vip]);
     if (how.limitTo === 'pages') await limitToPages(first);
+    if (how.phpWorkers !== undefined)
+      await muster(first, 'settings', 'set', '--yes', `web.workers=${how.phpWorkers}`);
     await joinAll(first, others);
     await waitForStatus(nodes, allHealthy(count), settleMs);
   });

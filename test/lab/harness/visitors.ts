@@ -19,6 +19,12 @@ export async function putSlowPage(machine: LabMachine): Promise<void> {
   await machine.exec(['sh', '-c', putPage, '/var/lib/muster/www/default'], { input: slowPage });
 }
 
+/**
+ * PHP workers for each of two nodes. The slow pages alone occupy 30: ten a second, for three seconds. By default, a lab
+ * machine with all roles has only 12.
+ */
+export const workersForVisitors = 24;
+
 /** 200 requests a second. On a slow host there are fewer: requests that pile up would reach the limit for one client. */
 export const visitsPerSecond = (): number => Math.round((200 * 1_000) / scaled(1_000));
 

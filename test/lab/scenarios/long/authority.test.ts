@@ -11,7 +11,7 @@ import { eventually, type Lab, type LabMachine, openLab } from '../../harness/in
 import { clusterOf, join, tokenOn } from '../../harness/join.ts';
 import { waitForCopies } from '../../harness/missing.ts';
 import { muster } from '../../harness/operator.ts';
-import { putSlowPage, startVisitors, vip } from '../../harness/visitors.ts';
+import { putSlowPage, startVisitors, vip, workersForVisitors } from '../../harness/visitors.ts';
 
 const settleMs = 240_000;
 /** A node that is off is dead after a minute. Until then the new authority waits for it. */
@@ -46,7 +46,7 @@ describe('the first machine is removed, and somebody else has its disk', () => {
     lab = await openLab({ machines: 5 });
     [b1, b2, b3, b4] = [lab.machine('b1'), lab.machine('b2'), lab.machine('b3'), lab.machine('b4')];
     // These three store the decisions, the databases and the common files. So two of them are enough.
-    await clusterOf(lab, 3, { vip });
+    await clusterOf(lab, 3, { vip, phpWorkers: workersForVisitors });
     await waitForCopies(b1, settleMs);
     await join(b4, await tokenOn(b1));
     await waitForStatus([b1, b2, b3, b4], allHealthy(4), settleMs);

@@ -6,7 +6,7 @@ import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
 import { eventsOf, statusOf } from '../../harness/cluster.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { clusterOf } from '../../harness/join.ts';
-import { putSlowPage, startVisitors, vip } from '../../harness/visitors.ts';
+import { putSlowPage, startVisitors, vip, workersForVisitors } from '../../harness/visitors.ts';
 
 const settleMs = 120_000;
 /** A node that is wrongly suspected changes its state within a few heartbeats. This is a hundred of them. */
@@ -46,7 +46,7 @@ describe('changed addresses and a copied machine', () => {
 
   beforeAll(async () => {
     lab = await openLab({ machines: 4 });
-    three = await clusterOf(lab, 3, { vip });
+    three = await clusterOf(lab, 3, { vip, phpWorkers: workersForVisitors });
     for (const machine of three) await putSlowPage(machine);
     await eventually(
       'every file has three copies',
