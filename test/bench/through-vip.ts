@@ -38,8 +38,9 @@ async function startMinimal(webs: readonly LabMachine[], balancers: readonly Lab
     const config = await putManualConfig(machine, 'apache2.conf', { 'Listen 127.0.0.1:': 'Listen ' });
     await machine.exec(['/usr/sbin/apache2', '-f', config]);
   }
+  const servers = webs.map(({ name, address }) => `  server ${name} ${address}:8091 check`);
   for (const machine of balancers) {
-    const config = await putManualConfig(machine, 'haproxy-three.cfg');
+    const config = await putManualConfig(machine, 'haproxy-three.cfg', { WEBS: servers.join('\n') });
     await machine.exec(['/usr/sbin/haproxy', '-D', '-f', config]);
   }
   await startKeepalived(balancers, minimalVip);
