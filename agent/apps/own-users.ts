@@ -95,6 +95,8 @@ export class OwnUsers {
       return stderr.includes('No such file') && (await this.#isMounted()) ? 'absent' : undefined;
     }
     const [group, mode] = stdout.trim().split(' ');
+    // Another node has begun to make the folder, and has not set its owner yet.
+    if (group === '0' && mode === '500') return 'absent';
     if (group !== String(id)) return 'former';
     return mode === '570' ? 'own' : 'open';
   }

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ApplicationReport, type ApplicationRow } from '../../../coordinator/protocol/apps.ts';
 import { allHealthy, waitForStatus } from '../harness/agreement.ts';
+import { expectSuccess } from '../harness/expect-success.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../harness/index.ts';
 import { clusterOf } from '../harness/join.ts';
 import { muster } from '../harness/operator.ts';
@@ -49,7 +50,7 @@ describe('applications', () => {
   test('deploy makes every web node serve the application, and its worker runs on one node', async () => {
     await muster(b1, 'app', 'create', 'shop', '--domain', shopHost);
     await putShop(b1, folder, { word: 'one' });
-    expect(await deploy()).toMatchObject({ exitCode: 0 });
+    expectSuccess(await deploy());
     expect(await answers()).toEqual(nodes.map(() => page('one')));
     await eventually(
       'the worker runs on one node',
@@ -68,7 +69,7 @@ describe('applications', () => {
   test('no request fails and no page mixes two releases during a deploy, a second application and a rollback', async () => {
     const readers = read();
     await putShop(b1, folder, { word: 'two' });
-    expect(await deploy()).toMatchObject({ exitCode: 0 });
+    expectSuccess(await deploy());
     readers.reset();
     expect(await answers()).toEqual(nodes.map(() => page('two')));
     expect(await answers('/app-one.css')).toEqual(nodes.map(() => '.one{} 200'));
@@ -169,7 +170,7 @@ describe('applications', () => {
       { deadlineMs: settleMs },
     );
     await putShop(b1, folder, { word: 'four' });
-    expect(await deploy()).toMatchObject({ exitCode: 0 });
+    expectSuccess(await deploy());
     const readers = read();
     await b3.start();
     await waitForStatus(nodes, allHealthy(3), settleMs);

@@ -1,6 +1,7 @@
 import { beforeAll, expect, test } from 'vitest';
 import { beginInChunks, beginWithLength, sentInChunks } from '../harness/chunked.ts';
 import { eventually } from '../harness/eventually.ts';
+import { expectSuccess } from '../harness/expect-success.ts';
 import { hostedPage } from '../harness/hosted-page.ts';
 import type { LabMachine } from '../harness/index.ts';
 import { vip } from '../harness/visitors.ts';
@@ -35,7 +36,7 @@ export function requestTests(nodes: () => readonly LabMachine[], deploy: Deploy)
       header('Cache-Control: max-age=60');
       if (isset($_GET['varies'])) { header('Vary: Cookie'); exit($_SERVER['HTTP_COOKIE']); }
       echo json_encode(getallheaders()), $length();`;
-    expect(await deploy('requests', { 'index.php': index })).toMatchObject({ exitCode: 0 });
+    expectSuccess(await deploy('requests', { 'index.php': index }));
   });
 
   test('a chunked body arrives completely or not at all', async () => {

@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { sendAdvert } from '../harness/advert.ts';
+import { expectSuccess } from '../harness/expect-success.ts';
 import { holdersOf } from '../harness/holders.ts';
 import { hostedPage } from '../harness/hosted-page.ts';
 import { type Lab, type LabMachine, openLab, startLoad } from '../harness/index.ts';
@@ -37,7 +38,7 @@ describe('hostile input', () => {
   };
 
   test('the cluster deploys an ordinary application', async () => {
-    expect(await deploy('plain', { 'index.html': 'plain' })).toMatchObject({ exitCode: 0 });
+    expectSuccess(await deploy('plain', { 'index.html': 'plain' }));
     expect(nodes).toHaveLength(2);
   });
 
@@ -96,7 +97,7 @@ describe('hostile input', () => {
       `;
       const page = '<?php echo $_SERVER["SAYS"], "|", $_GET["number"] ?? "none";';
       const files = { 'index.php': page, 'muster.app.yml': JSON.stringify({ apache }) };
-      expect(await deploy('good', files)).toMatchObject({ exitCode: 0 });
+      expectSuccess(await deploy('good', files));
 
       const ask = async (path: string): Promise<string> => {
         const url = `http://${b1.address}:8081${path}`;
@@ -125,7 +126,7 @@ describe('hostile input', () => {
       await b1.exec(['ln', '-s', '..', '/root/gallery/public/all of it']);
       await b1.exec(['ln', '-s', '../data/up/a.php', '/root/gallery/public/one.php']);
       const files = { 'public/index.php': page, 'muster.app.yml': 'writable: [data/up]\nhealth: /up.txt\n' };
-      expect(await deploy('gallery', { ...files, 'public/up.txt': 'up' })).toMatchObject({ exitCode: 0 });
+      expectSuccess(await deploy('gallery', { ...files, 'public/up.txt': 'up' }));
       const ask = async (path: string, ...words: string[]): Promise<string> => {
         const options = ['-s', '-w', ' %{http_code}', '-H', 'Host: gallery.example', '-H', 'Cookie: sess=1'];
         return (await b1.exec(['curl', ...options, ...words, `http://${vip}/${path}`])).stdout;
@@ -144,6 +145,13 @@ describe('hostile input', () => {
       for (const path of [...refused, 'one.php'])
         expect([path, await ask(path)]).toEqual([path, expect.stringMatching(/ 403$/)]);
       expect(await ask('storage/a.jpg')).toBe('<?php echo 6 * 7; 200');
+    });
+
+    test('a deploy finishes a folder that another node has begun to make', async () => {
+      await b1.exec(['mkdir', '-m', '0500', `${shared}/apps/begun`]);
+      const files = { 'index.html': 'x', 'muster.app.yml': 'writable: [up]\n' };
+      expectSuccess(await deploy('begun', files));
+      await b1.exec(['runuser', '-u', 'app-begun', '--', 'touch', `${shared}/apps/begun/up/a`]);
     });
 
     test('the set-user-ID bit of an uploaded program has no effect', async () => {
@@ -213,7 +221,7 @@ describe('hostile input', () => {
       echo json_encode([getenv('DB_PASSWORD'), ini_get('error_prepend_string')]);`;
 
     test('a manifest cannot read the password of another application', async () => {
-      expect(await deploy('victim', { 'index.php': page })).toMatchObject({ exitCode: 0 });
+      expectSuccess(await deploy('victim', { 'index.php': page }));
       const { password } = JSON.parse((await muster(b1, 'db', 'credentials', 'victim', '--json')).stdout);
       const { entries } = JSON.parse(await b1.readFile('/var/lib/muster/decisions.json'));
       const revision: number = entries['/muster/secrets/db-victim'].modRevision;

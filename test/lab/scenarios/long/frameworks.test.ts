@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { CommandResult } from '../../core/run.ts';
+import { expectSuccess } from '../../harness/expect-success.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { clusterOf } from '../../harness/join.ts';
 import { muster } from '../../harness/operator.ts';
@@ -100,7 +101,7 @@ describe('applications from other servers', () => {
         echo 'written';`,
     });
     await muster(b1, 'app', 'create', 'local', '--domain', 'local.example');
-    expect(await deploy('local', '/root/local')).toMatchObject({ exitCode: 0 });
+    expectSuccess(await deploy('local', '/root/local'));
     expect(await ask('local.example', '/')).toEqual(['200 written']);
   });
 
@@ -182,7 +183,7 @@ describe('applications from other servers', () => {
         file_put_contents('files/own/.htaccess', "Require all denied\\n");`,
     });
     await muster(b1, 'app', 'create', 'files', '--domain', 'files.example');
-    expect(await deploy('files', '/root/files')).toMatchObject({ exitCode: 0 });
+    expectSuccess(await deploy('files', '/root/files'));
     await eventually(
       'all nodes see the files',
       async () => (await ask('files.example', '/files/note.txt')).join() === '200 a note',
@@ -218,7 +219,7 @@ describe('applications from other servers', () => {
     const tried = await deploy('shop', '/root/shop.tar.gz', '--dry-run');
     expect(tried).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('Laravel') });
     expect(tried.stderr).toContain('writable: [storage]');
-    expect(await deploy('shop', '/root/shop.tar.gz')).toMatchObject({ exitCode: 0 });
+    expectSuccess(await deploy('shop', '/root/shop.tar.gz'));
     expect(await ask('shop.example', '/')).toEqual(['200 brought along']);
 
     for (const colour of ['red', 'blue']) {

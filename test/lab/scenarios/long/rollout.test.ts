@@ -3,6 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { ApplicationReport, type ApplicationRow } from '../../../../coordinator/protocol/apps.ts';
 import { scaled } from '../../core/pace.ts';
+import { expectSuccess } from '../../harness/expect-success.ts';
 import { printFigure } from '../../harness/figure.ts';
 import { eventually, type Lab, type LabMachine, openLab, startLoad } from '../../harness/index.ts';
 import { clusterOf } from '../../harness/join.ts';
@@ -43,7 +44,7 @@ describe('a new release', () => {
     url = `http://${b1.address}/`;
     await muster(b1, 'app', 'create', 'shop', '--domain', shopHost);
     await put({ word: 'one' });
-    expect(await deploy()).toMatchObject({ exitCode: 0 });
+    expectSuccess(await deploy());
   });
 
   afterAll(async () => lab.close());
@@ -159,7 +160,7 @@ describe('a new release', () => {
     await b1.exec(['rm', `${folder}/public/film.bin`]);
     printFigure(`a deploy of 50 MB during ${String(report.sent)} requests took`, tookMs);
 
-    expect({ exitCode, stderr }).toMatchObject({ exitCode: 0 });
+    expectSuccess({ exitCode, stderr });
     expect(report).toMatchObject({ failed: 0, kinds: {} });
   });
 
@@ -190,7 +191,7 @@ describe('a new release', () => {
       `${folder}/public/index.php`,
       "<?php header('Cache-Control: no-store'); echo strlen(str_repeat('x', 20_000_000 + rand(0, 1)));",
     );
-    expect(await deploy('--canary', '0')).toMatchObject({ exitCode: 0 });
+    expectSuccess(await deploy('--canary', '0'));
     const load = visit(20);
     const set = (mib: number, canary = '10s'): ReturnType<LabMachine['exec']> =>
       b1.exec(['muster', 'settings', 'set', '-y', `web.memoryLimitMiB=${String(mib)}`, '--canary', canary], {

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { namesWithRole, type StatusCheck, waitForStatus } from '../../harness/agreement.ts';
 import { statusOf } from '../../harness/cluster.ts';
+import { expectSuccess } from '../../harness/expect-success.ts';
 import { printFigure } from '../../harness/figure.ts';
 import { eventually, type Lab, openLab } from '../../harness/index.ts';
 import { clusterOf, lineFor, runLine, tokenOn } from '../../harness/join.ts';
@@ -29,7 +30,7 @@ describe('two machines and a witness', () => {
     const [b1, b3] = [lab.machine('b1'), lab.machine('b3')];
     await clusterOf(lab, 2, { vip });
     const line = await lineFor(b3, (await tokenOn(b1)).lines);
-    expect(await runLine(b3, `${line} --witness`)).toMatchObject({ exitCode: 0 });
+    expectSuccess(await runLine(b3, `${line} --witness`));
     await waitForStatus(lab.machines, complete, settleMs);
     await eventually(
       'there are three voters',

@@ -3,6 +3,7 @@ import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ApplicationReport } from '../../../../coordinator/protocol/apps.ts';
 import { chatProgram, openSocket } from '../../harness/chat.ts';
+import { expectSuccess } from '../../harness/expect-success.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { clusterOf } from '../../harness/join.ts';
 import { muster } from '../../harness/operator.ts';
@@ -34,7 +35,7 @@ describe('an application for Node.js', () => {
     url = `http://${b1.address}`;
     await muster(b1, 'settings', 'set', '--yes', `web.requestTimeoutSeconds=${String(drainSeconds)}`);
     await muster(b1, 'app', 'create', 'chat', '--domain', host);
-    expect(await deploy(chatProgram('one'))).toMatchObject({ exitCode: 0 });
+    expectSuccess(await deploy(chatProgram('one')));
   });
 
   afterAll(async () => lab.close());
@@ -91,7 +92,7 @@ describe('an application for Node.js', () => {
     const stopPosts = startPosts();
 
     for (const word of ['two', 'three', 'four']) {
-      expect(await deploy(chatProgram(word))).toMatchObject({ exitCode: 0 });
+      expectSuccess(await deploy(chatProgram(word)));
       expect(await post('/')).toContain(`200 ${word}|`);
     }
     await b1.exec(['muster', 'app', 'rollback', 'chat'], { timeoutMs: deployMs });

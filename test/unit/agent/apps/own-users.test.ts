@@ -80,6 +80,12 @@ describe('the user of an application', () => {
     expect(files.text(account)).toBeUndefined();
   });
 
+  it('runs the application if another node is still making its folder', async () => {
+    commands.script('/usr/bin/stat', { stdout: '0 500\n' });
+    await users.keep(view, 'shop');
+    expect(files.text(account)).toBe('user\n');
+  });
+
   it('can use files of www-data before it owns them', async () => {
     files.put(account, 'group\n');
     commands.script('/usr/bin/stat', { stdout: '33 750\n' });

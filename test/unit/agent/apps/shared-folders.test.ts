@@ -3,6 +3,7 @@ import { makeSharedFolders } from '../../../../agent/apps/shared-folders.ts';
 import { mountStatus } from '../../../../roles/model/mount.ts';
 import { paths } from '../../../../roles/model/paths.ts';
 import type { View } from '../../../../roles/model/view.ts';
+import { FakeClock } from '../../../support/fake-clock.ts';
 import { FakeCommands } from '../../../support/fake-commands.ts';
 import { FakeQuestions } from '../../../support/fake-questions.ts';
 
@@ -24,17 +25,22 @@ async function made(
   const commands = new FakeCommands({
     '/usr/bin/setpriv': {},
     '/usr/sbin/runuser': {},
-    '/usr/bin/test': { exitCode: existing ? 0 : 1 },
+    '/usr/bin/find': { stdout: existing ? `${paths.shared}/apps/shop\n` : '' },
     '/usr/sbin/runuser -u app-shop -- /usr/bin/test': { exitCode: existing ? 0 : 1 },
   });
   const view = decided === undefined ? {} : { storage: decided };
   try {
-    await makeSharedFolders({ questions, commands }, view, { name: 'shop', stage: 'user', isNew }, writable);
+    await makeSharedFolders(
+      { questions, commands, clock: new FakeClock() },
+      view,
+      { name: 'shop', stage: 'user', isNew },
+      writable,
+    );
   } catch (error) {
     expect(commands.calls).toEqual([]);
     throw error;
   }
-  return commands.lines.filter((line) => !line.includes('/usr/bin/test'));
+  return commands.lines.filter((line) => line.includes('/usr/bin/install'));
 }
 
 it('are created on the mounted file system, with too few rights to write below the mount point', async () => {
@@ -52,6 +58,30 @@ it('are created on the mounted file system, with too few rights to write below t
 
 it('keep their owner and mode if they exist', async () => {
   expect(await made(mountStatus.answers, ['uploads'], storage, true)).toEqual([]);
+});
+
+it.each([
+  { what: 'are created after a collision with another node', refusals: 1, result: { status: 'fulfilled' } },
+  {
+    what: 'end the deploy if they are refused again',
+    refusals: 2,
+    result: { reason: { code: 'file-refused' } },
+  },
+])('$what', async ({ refusals, result }) => {
+  const [clock, questions] = [new FakeClock(), new FakeQuestions()];
+  questions.answers.set(`mount ${paths.shared}`, { ok: true, status: mountStatus.answers, text: words });
+  const exitCodes = Array.from({ length: refusals }, () => 1);
+  const commands = new FakeCommands({
+    '/usr/bin/find': {},
+    '/usr/bin/setpriv': () => ({ exitCode: exitCodes.pop() ?? 0 }),
+  });
+  const shop = { name: 'shop', stage: 'user', isNew: true } as const;
+  const ended = Promise.allSettled([
+    makeSharedFolders({ clock, questions, commands }, { storage }, shop, []),
+  ]);
+  await clock.advance(10_000);
+
+  expect(await ended).toMatchObject([result]);
 });
 
 it.each([
