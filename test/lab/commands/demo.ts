@@ -62,7 +62,8 @@ class Demo {
     this.#print('All three machines are wiped. Only the backup is left.');
     await using lab = await openLab({ machines: 3 });
     await this.#restore(lab, backup, password);
-    const lost = (await Promise.all(this.#ledgers.map((ledger) => ledger.lost()))).flat().length;
+    let lost = 0;
+    for (const ledger of this.#ledgers) lost += (await ledger.lost()).length;
     const acknowledged = this.#ledgers.flatMap((one) =>
       one.acknowledged('entry').concat(one.acknowledged('upload')),
     ).length;

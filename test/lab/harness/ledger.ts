@@ -42,7 +42,8 @@ export interface Ledger {
   acknowledged(kind: 'entry' | 'upload'): readonly string[];
 }
 
-const timeoutMs = 20_000;
+/** To list what it has, the application reads every upload. */
+const timeoutMs = { POST: 20_000, GET: 120_000 };
 
 /** The requests name this many visitors. A balancer believes them only if the host is in `balancer.trusted`. */
 const visitorCount = 20;
@@ -133,7 +134,7 @@ async function send(
   body?: string,
 ): Promise<Answered> {
   const { promise, resolve, reject } = Promise.withResolvers<Answered>();
-  const signal = AbortSignal.timeout(scaled(timeoutMs));
+  const signal = AbortSignal.timeout(scaled(timeoutMs[method]));
   const visitor = `192.0.2.${1 + randomInt(visitorCount)}`;
   const asked = request(
     { host: address, path, method, headers: { host, 'x-forwarded-for': visitor }, agent: false, signal },
