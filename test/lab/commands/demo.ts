@@ -91,7 +91,9 @@ class Demo {
     const { stdout: key } = await muster(b1, 'backup', 'key', '--json');
     // An agent adds to the backups every 40 s. They must not change while they are copied.
     await Promise.all(lab.machines.map((machine) => machine.exec(['systemctl', 'stop', 'muster'])));
-    await b1.get(innerTarget, backup);
+    // `get` fails if the times of a file change while it reads. In GlusterFS, they can differ between the copies.
+    await b1.exec(['cp', '-r', innerTarget, '/srv/backup'], { timeoutMs: deadlineMs });
+    await b1.get('/srv/backup', backup);
     return (JSON.parse(key) as { password: string }).password;
   }
 
