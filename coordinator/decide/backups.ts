@@ -17,7 +17,8 @@ export function backupNode(view: View): NodeView | undefined {
   const serving = (what: string): NodeView | undefined =>
     votersOf(view).findLast(
       ({ verdict, facts, roles }) =>
-        verdict === 'alive' &&
+        // The load of a backup can make its node late.
+        (verdict === 'alive' || verdict === 'suspect') &&
         rolesSuffice(roles) &&
         hasMark(facts, backupMark) &&
         facts?.details?.db?.['serves'] === what,

@@ -10,6 +10,8 @@ import { momentOf } from './moment.ts';
 import { renderBackups, renderKey } from './render.ts';
 
 const everyMs = 1_000;
+/** A busy node may lose the backups to another one for a moment. Its task continues, and it gets them back. */
+const longestAwayMs = 30_000;
 
 /** `muster backup ls` */
 export async function backupLs(context: Context, options: AsData): Promise<number> {
@@ -82,11 +84,13 @@ async function performTask(context: Context, request: BackupRequest): Promise<Ba
   const client = await context.connect();
   let report: BackupsReport = await client.beginBackupTask(request);
   const { node } = report;
-  while (report.task?.state === 'running') {
+  let awayMs = 0;
+  while (report.node !== node || report.task?.state === 'running') {
     await context.operator.pause(everyMs);
     context.signal.throwIfAborted();
     report = await client.backups();
-    if (report.node !== node) throw takenOver(node, report.node);
+    awayMs = report.node === node ? 0 : awayMs + everyMs;
+    if (awayMs > longestAwayMs) throw takenOver(node, report.node);
   }
   const { task } = report;
   if (task?.state === 'done') return task;

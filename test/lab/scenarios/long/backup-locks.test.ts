@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { clientOf, install, waitUntilHealthy } from '../../harness/cluster.ts';
+import { clientOf, install, statusOf, waitUntilHealthy } from '../../harness/cluster.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { joinAll } from '../../harness/join.ts';
 import { waitForCopies } from '../../harness/missing.ts';
@@ -36,7 +36,16 @@ afterAll(async () => lab.close());
 async function lockOn(machine: LabMachine): Promise<void> {
   const { password, target } = await (await clientOf(b1)).backupKey();
   const variables = [`--setenv=RESTIC_REPOSITORY=${target}`, `--setenv=RESTIC_PASSWORD=${password}`];
-  await machine.exec(['systemd-run', ...variables, 'sh', '-c', holdLock]);
+  await machine.exec([
+    'systemd-run',
+    '--unit=lock',
+    '-p',
+    'KillSignal=SIGINT',
+    ...variables,
+    'sh',
+    '-c',
+    holdLock,
+  ]);
   await eventually('restic has its lock', () => machine.exec(['test', '-e', '/run/locked']), { deadlineMs });
 }
 
@@ -59,6 +68,45 @@ test('the machine removes its lock when it is back, and muster backup now waits 
   await other.start();
   const { stdout } = await b1.exec(['muster', 'backup', 'now'], { timeoutMs: deadlineMs });
   expect(stdout).toContain('complete');
+});
+
+test('muster backup now gets its result although the agent that does the work is silent for a moment', async () => {
+  await waitUntilHealthy(b1, deadlineMs);
+  const client = await clientOf(b1);
+  const signal = (machine: LabMachine, unit: string, name: string) =>
+    machine.exec(['systemctl', 'kill', '--kill-whom=main', `--signal=${name}`, unit]);
+  await lockOn(other);
+  await b1.exec([
+    'systemd-run',
+    '--unit=now',
+    '-p',
+    'StandardOutput=file:/run/said',
+    'muster',
+    'backup',
+    'now',
+  ]);
+  await eventually(
+    'the backup waits for the lock',
+    async () => (await client.backups()).task?.state === 'running',
+    { deadlineMs },
+  );
+  // The command pauses too. A question that it sent before the agent counts as silent would just wait.
+  await signal(b1, 'now', 'STOP');
+  await client.backups();
+  await signal(maker, 'muster', 'STOP');
+  await eventually(
+    'b1 notices it',
+    async () => (await statusOf(b1)).nodes.some(({ verdict }) => verdict === 'unmanaged'),
+    { deadlineMs },
+  );
+  await signal(b1, 'now', 'CONT');
+  expect((await client.backups()).node).toBe(other.name);
+  await signal(maker, 'muster', 'CONT');
+  await other.exec(['systemctl', 'stop', '--no-block', 'lock']);
+  await eventually('the command ends', async () => /complete|next/.test(await b1.readFile('/run/said')), {
+    deadlineMs,
+  });
+  expect(await b1.readFile('/run/said')).toContain('the backup is complete');
 });
 
 test('a target that does not answer is named, and not the node that waits for it', async () => {

@@ -43,6 +43,12 @@ describe('the node that makes the backups', () => {
       is: 'b1',
     },
     {
+      what: 'still the replica, if it is only late',
+      nodes: [db(1, 'primary'), db(2, 'replica', { verdict: 'suspect' })],
+      voters: [1, 2],
+      is: 'b2',
+    },
+    {
       what: 'no node with an older version',
       nodes: [db(1, 'primary', { details: { db: { serves: 'primary' } } })],
       voters: [1],

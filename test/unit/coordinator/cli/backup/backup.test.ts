@@ -80,3 +80,15 @@ test('muster backup now does not take an earlier task of another node for its ow
   expect(code).toBe(1);
   expect(stderr).toContain('b2 has taken over the backups from b3');
 });
+
+test('muster backup now waits for a node that has lost the backups only for a moment', async () => {
+  const answers = backupAnswers();
+  const nodes = ['b2', 'b2', 'b3'];
+  const client = {
+    ...fakeClient(),
+    ...answers,
+    backups: async () => ({ ...(await answers.backups()), node: nodes.shift() ?? '' }),
+  };
+  const { code } = await muster('backup now', { client, operator: { pause: async () => undefined } });
+  expect({ code, nodes }).toEqual({ code: 0, nodes: [] });
+});
