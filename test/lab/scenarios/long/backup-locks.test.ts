@@ -73,7 +73,7 @@ test('the machine removes its lock when it is back, and muster backup now waits 
 test('muster backup now gets its result although the agent that does the work is silent for a moment', async () => {
   await waitUntilHealthy(b1, deadlineMs);
   const client = await clientOf(b1);
-  const signal = (machine: LabMachine, unit: string, name: string) =>
+  const signal = (machine: LabMachine, unit: string, name: string): Promise<unknown> =>
     machine.exec(['systemctl', 'kill', '--kill-whom=main', `--signal=${name}`, unit]);
   await lockOn(other);
   await b1.exec([
