@@ -26,14 +26,16 @@ final class SessionHandler implements \SessionHandlerInterface, \SessionUpdateTi
 
     /**
      * @param string $secret 32 bytes that only this application has
-     * @param list<string> $webs the web servers whose locks are valid. The first one is this machine.
+     * @param string $self this web server
+     * @param \Closure(): list<string> $webs returns the web servers whose locks are valid now
      * @param int $from since when the application uses this handler, in seconds since 1970
      * @param CachePool|null $common the servers of all applications, while sessions move from there to 'pool'
      */
     public function __construct(
         private readonly CachePool $pool,
         #[\SensitiveParameter] private readonly string $secret,
-        private readonly array $webs,
+        private readonly string $self,
+        private readonly \Closure $webs,
         private readonly int $from,
         private readonly ?CachePool $common = null,
     ) {
@@ -139,8 +141,7 @@ final class SessionHandler implements \SessionHandlerInterface, \SessionUpdateTi
         // session_reset() reads the open session again.
         if ($key === $this->key) return true;
         $this->close();
-        $self = $this->webs[0];
-        $lock = "ms $key.lock " . strlen($self) . ' ME T' . self::UNCONFIRMED_SECONDS . " c\r\n$self";
+        $lock = "ms $key.lock " . strlen($this->self) . ' ME T' . self::UNCONFIRMED_SECONDS . " c\r\n$this->self";
         for ($until = time() + self::WAIT_SECONDS; time() < $until; usleep(random_int(20_000, 100_000))) {
             $this->key = $key;
             $busy = null;
@@ -163,7 +164,7 @@ final class SessionHandler implements \SessionHandlerInterface, \SessionUpdateTi
     private function unlockForDead(string $key, string $server): void
     {
         $lock = $this->pool->ask([$server => "mg $key.lock v c"])[$server] ?? [];
-        if (!isset($lock['value']) || in_array($lock['value'], $this->webs, true)) return;
+        if (!isset($lock['value']) || in_array($lock['value'], ($this->webs)(), true)) return;
         $this->pool->ask([$server => "md $key.lock C$lock[c]"]);
     }
 

@@ -172,7 +172,8 @@ ${opcacheCode}
         // An application can disable functions.
         if (function_exists('putenv')) putenv($name);
     }
-    $lines = explode("\n", (string) @file_get_contents('${sessionsPath}'));
+    $read = static fn (): array => explode("\n", (string) @file_get_contents('${sessionsPath}'));
+    $lines = $read();
     if ($lines[0] !== 'memcached') return;
     $started = session_status() === PHP_SESSION_ACTIVE;
     if ($started) {
@@ -186,7 +187,9 @@ ${opcacheCode}
     ini_set('session.save_path', $own[1]);
     if (isset($lines[3]) && $key !== '' && time() >= $from && function_exists('stream_socket_client')) {
         $common = $isOwn && $moved !== 0 ? CachePool::in($lines) : null;
-        $handler = new SessionHandler(CachePool::in($own), hex2bin($key), explode(',', $lines[3]), $from, $common);
+        // A machine may be found dead while this page waits for its lock. So the page reads the list again.
+        $webs = static fn (): array => explode(',', $read()[3] ?? $lines[3]);
+        $handler = new SessionHandler(CachePool::in($own), hex2bin($key), explode(',', $lines[3])[0], $webs, $from, $common);
         // false: the session is written after the destructors of the page, as with files.
         session_set_save_handler($handler, false);
         register_shutdown_function(static function (): void {

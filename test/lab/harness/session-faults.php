@@ -28,7 +28,7 @@ final class Visitors
     public function visit(string $id, CachePool $pool): void
     {
         $began = hrtime(true);
-        $session = new SessionHandler($pool, str_repeat('k', 32), ['here'], 0);
+        $session = new SessionHandler($pool, str_repeat('k', 32), 'here', fn () => ['here'], 0);
         $session->open('', '');
         $found = $session->read($id);
         $expected = $this->seen[$id] ?? 0;

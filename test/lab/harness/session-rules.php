@@ -17,7 +17,7 @@ $servers = [new Server(21221), new Server(21222), new Server(21223)];
 function handler(string $key = 'a', array $webs = ['here', 'there'], int $from = 0, array $only = [0, 1, 2]): SessionHandler
 {
     $pool = poolOf(array_map(fn (int $at) => $GLOBALS['servers'][$at], $only));
-    return new SessionHandler($pool, str_repeat($key, 32), $webs, $from);
+    return new SessionHandler($pool, str_repeat($key, 32), $webs[0], fn () => $webs, $from);
 }
 
 /** One request: returns what it finds, and stores something else. */
@@ -146,7 +146,7 @@ $rules = [
     },
     'a session moves from the common memcached to that of its application' => function () use ($servers) {
         $own = new Server(21224);
-        $moving = fn () => new SessionHandler(poolOf([$own]), str_repeat('a', 32), ['here'], time(), poolOf($servers));
+        $moving = fn () => new SessionHandler(poolOf([$own]), str_repeat('a', 32), 'here', fn () => ['here'], time(), poolOf($servers));
         request('nine', 'common');
         $found = [request('nine', 'own', $moving()), request('nine', '', $moving()), request('nine', null, $moving())];
         $unsealed = request('eight', null, $moving());

@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { prependText } from '../../../roles/web/sessions.ts';
+import { prependText, sessionsPath } from '../../../roles/web/sessions.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../harness/index.ts';
 
 /** PHP programs that use the real session handler with servers of their own, all on one machine. */
-const programs = ['session-servers.php', 'session-rules.php', 'session-faults.php'];
+const programs = ['session-servers.php', 'session-rules.php', 'session-wait.php', 'session-faults.php'];
 const handler = '/root/sessions.php';
 const faults = 12;
 const timeoutMs = 300_000;
@@ -31,6 +31,11 @@ test('each rule of the session handler is kept', async () => {
   const results = Object.entries(JSON.parse(stdout) as Record<string, boolean>);
   expect(results.length).toBeGreaterThan(0);
   expect(results.filter(([, isKept]) => !isKept)).toEqual([]);
+});
+
+test('a page that waits for a lock gets it when the machine of that lock is found dead', async () => {
+  const { stdout } = await b1.exec(['php', '/root/session-wait.php', handler, sessionsPath], { timeoutMs });
+  expect(stdout.trim()).toBe('started');
 });
 
 test('no session is lost or outdated while servers are killed, frozen, emptied, added and removed', async () => {
