@@ -15,7 +15,7 @@ export const muster = (node: LabMachine, ...words: string[]): Promise<CommandRes
 /** Sends a signal to the main process of a service. */
 export async function signalService(
   machine: LabMachine,
-  unit: 'mariadb' | 'muster' | 'muster-etcd',
+  unit: 'mariadb' | 'muster' | 'muster-etcd' | 'now',
   signal: 'KILL' | 'STOP' | 'CONT',
 ): Promise<void> {
   await machine.exec(['systemctl', 'kill', '--kill-whom=main', `--signal=${signal}`, unit]);

@@ -3,7 +3,7 @@ import { clientOf, install, statusOf, waitUntilHealthy } from '../../harness/clu
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { joinAll } from '../../harness/join.ts';
 import { waitForCopies } from '../../harness/missing.ts';
-import { muster } from '../../harness/operator.ts';
+import { muster, signalService } from '../../harness/operator.ts';
 
 const deadlineMs = 300_000;
 
@@ -73,8 +73,6 @@ test('the machine removes its lock when it is back, and muster backup now waits 
 test('muster backup now gets its result although the agent that does the work is silent for a moment', async () => {
   await waitUntilHealthy(b1, deadlineMs);
   const client = await clientOf(b1);
-  const signal = (machine: LabMachine, unit: string, name: string): Promise<unknown> =>
-    machine.exec(['systemctl', 'kill', '--kill-whom=main', `--signal=${name}`, unit]);
   await lockOn(other);
   await b1.exec([
     'systemd-run',
@@ -91,17 +89,17 @@ test('muster backup now gets its result although the agent that does the work is
     { deadlineMs },
   );
   // The command pauses too. A question that it sent before the agent counts as silent would just wait.
-  await signal(b1, 'now', 'STOP');
+  await signalService(b1, 'now', 'STOP');
   await client.backups();
-  await signal(maker, 'muster', 'STOP');
+  await signalService(maker, 'muster', 'STOP');
   await eventually(
     'b1 notices it',
     async () => (await statusOf(b1)).nodes.some(({ verdict }) => verdict === 'unmanaged'),
     { deadlineMs },
   );
-  await signal(b1, 'now', 'CONT');
+  await signalService(b1, 'now', 'CONT');
   expect((await client.backups()).node).toBe(other.name);
-  await signal(maker, 'muster', 'CONT');
+  await signalService(maker, 'muster', 'CONT');
   await other.exec(['systemctl', 'stop', '--no-block', 'lock']);
   await eventually('the command ends', async () => /complete|next/.test(await b1.readFile('/run/said')), {
     deadlineMs,
