@@ -3,7 +3,7 @@ import { alertSettingsOf } from '../../roles/model/alerts.ts';
 import { type Details, hasMark } from '../../roles/model/facts.ts';
 import { paths } from '../../roles/model/paths.ts';
 import type { Clock, Files } from '../../roles/model/ports.ts';
-import { isReachable, nameOf, type View } from '../../roles/model/view.ts';
+import { agentAnswers, isReachable, nameOf, type View } from '../../roles/model/view.ts';
 import type { Journal } from '../runtime/journal.ts';
 import { Problems } from '../runtime/problems.ts';
 import { alertsIn } from './choose.ts';
@@ -195,9 +195,7 @@ interface Place {
 /** The place of this node among those that can send, by ordinal. Undefined if it was removed. */
 function placeOf({ nodes, self }: View): Place | undefined {
   const able = nodes.filter(({ record, verdict, facts }) =>
-    record.id === self
-      ? verdict !== 'left'
-      : (verdict === 'alive' || verdict === 'suspect') && hasMark(facts, alertMark),
+    record.id === self ? verdict !== 'left' : agentAnswers({ verdict }) && hasMark(facts, alertMark),
   );
   const rank = able.findIndex(({ record }) => record.id === self);
   return rank < 0 ? undefined : { rank, count: able.length };

@@ -4,7 +4,7 @@ import { hasApplied } from '../../roles/model/applied.ts';
 import type { Facts, Health } from '../../roles/model/facts.ts';
 import type { RoleName } from '../../roles/model/node.ts';
 import { pageFaults } from '../../roles/model/page-faults.ts';
-import { isReachable, type NodeView, type View } from '../../roles/model/view.ts';
+import { agentAnswers, isReachable, type NodeView, type View } from '../../roles/model/view.ts';
 import { vipsOf } from '../../roles/model/vip.ts';
 import { blockedNodes } from '../../roles/node/called-ports.ts';
 import { describeFaults } from '../../roles/node/describe-faults.ts';
@@ -61,10 +61,9 @@ export function statusOf(
 
 /** The shared addresses that the node holds, according to its own kernel. Empty if the node is silent. */
 function holdsOf(view: View, node: NodeView): Pick<NodeStatus, 'holds'> {
-  const answers = node.verdict === 'alive' || node.verdict === 'suspect';
   const holds = vipsOf(view)
     .map(({ address }) => address)
-    .filter((address) => answers && hasApplied(node, 'balancer', address));
+    .filter((address) => agentAnswers(node) && hasApplied(node, 'balancer', address));
   return holds.length === 0 ? {} : { holds };
 }
 

@@ -1,7 +1,7 @@
 import type { BackupSettings } from '../../roles/model/backup.ts';
 import { backupMark } from '../../roles/model/backup.ts';
 import { hasMark } from '../../roles/model/facts.ts';
-import type { NodeView, View } from '../../roles/model/view.ts';
+import { agentAnswers, type NodeView, type View } from '../../roles/model/view.ts';
 import { votersOf } from '../../roles/node/standing.ts';
 import type { Copy, CopyKind } from '../protocol/backups.ts';
 
@@ -18,7 +18,7 @@ export function backupNode(view: View): NodeView | undefined {
     votersOf(view).findLast(
       ({ verdict, facts, roles }) =>
         // The load of a backup can make its node late.
-        (verdict === 'alive' || verdict === 'suspect') &&
+        agentAnswers({ verdict }) &&
         rolesSuffice(roles) &&
         hasMark(facts, backupMark) &&
         facts?.details?.db?.['serves'] === what,

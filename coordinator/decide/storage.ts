@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { NodeId } from '../../roles/model/node.ts';
 import type { Snapshot } from '../../roles/model/ports.ts';
 import type { StorageDecision } from '../../roles/model/storage.ts';
-import { carriersOf, type NodeView, type View } from '../../roles/model/view.ts';
+import { agentAnswers, carriersOf, type NodeView, type View } from '../../roles/model/view.ts';
 import { whyNoVolume } from '../../roles/model/volume-needs.ts';
 import { withoutNfs } from '../../roles/storage/nfs.ts';
 import { storageSettingsOf } from '../../roles/storage/settings.ts';
@@ -46,7 +46,7 @@ export function keepStorage(view: View, snapshot: Snapshot, now: Date): readonly
 function first(view: View): Wanted | undefined {
   const elsewhere = external(view);
   if (elsewhere !== undefined) return elsewhere;
-  const node = carriersOf(view, 'storage').find(isThere);
+  const node = carriersOf(view, 'storage').find(agentAnswers);
   if (node === undefined) return undefined;
   const decision = { driver: 'local' as const, keeper: node.record.id, bricks: [] };
   return {
@@ -83,7 +83,7 @@ function isGivenUp({ nodes }: View, { bricks }: StorageDecision): boolean {
 }
 
 function begunAgain(view: View): Wanted | undefined {
-  const node = carriersOf(view, 'storage').find((one) => isThere(one) && whyNoVolume(one) === undefined);
+  const node = carriersOf(view, 'storage').find((one) => agentAnswers(one) && whyNoVolume(one) === undefined);
   if (node === undefined) return undefined;
   const { id, name } = node.record;
   return {
@@ -116,7 +116,8 @@ function covered({ driver, keeper, bricks }: StorageDecision): Wanted {
 /** The node that has the folder serves it by NFS, when this node and all nodes that mount it support NFS. */
 function served(view: View, now: StorageDecision): Wanted | undefined {
   const keeper = view.nodes.find(({ record }) => record.id === now.keeper);
-  if (storageSettingsOf(view).driver !== 'nfs' || keeper === undefined || !isThere(keeper)) return undefined;
+  if (storageSettingsOf(view).driver !== 'nfs' || keeper === undefined || !agentAnswers(keeper))
+    return undefined;
   if (withoutNfs(view, keeper.record.id).length > 0) return undefined;
   const { id, name } = keeper.record;
   return {
@@ -131,7 +132,7 @@ function shared(view: View, now: StorageDecision): Wanted | undefined {
   const { driver } = storageSettingsOf(view);
   const wished = driver === 'gluster' || (driver === 'auto' && eligible(view).length > 1);
   const keeper = view.nodes.find(({ record }) => record.id === now.keeper);
-  if (!wished || keeper === undefined || !isThere(keeper)) return undefined;
+  if (!wished || keeper === undefined || !agentAnswers(keeper)) return undefined;
   // The volume could not be created, and no node would have the files.
   if (whyNoVolume(keeper) !== undefined) return undefined;
   const { id, name } = keeper.record;
@@ -148,7 +149,7 @@ function shared(view: View, now: StorageDecision): Wanted | undefined {
  * the files takes over.
  */
 function keeperOf(view: View, now: StorageDecision): NodeView | undefined {
-  const able = carriersOf(view, 'storage').filter(isThere);
+  const able = carriersOf(view, 'storage').filter(agentAnswers);
   const holders = now.bricks.flatMap((id) => able.filter(({ record }) => record.id === id));
   return able.find(({ record }) => record.id === now.keeper) ?? holders[0];
 }
@@ -160,10 +161,6 @@ export function joinersMountVolume(view: View): boolean {
   const keeper = nodes.find(({ record }) => record.id === storage.keeper);
   const becomesVolume = ['auto', 'gluster'].includes(storageSettingsOf(view).driver);
   return becomesVolume && keeper !== undefined && whyNoVolume(keeper) === undefined;
-}
-
-function isThere({ verdict }: NodeView): boolean {
-  return verdict === 'alive' || verdict === 'suspect';
 }
 
 function forbidden(snapshot: Snapshot): (id: NodeId) => boolean {

@@ -1,7 +1,7 @@
 import { hasApplied } from '../model/applied.ts';
 import type { Observed } from '../model/observed.ts';
 import type { Step } from '../model/step.ts';
-import { type NodeView, selfOf, type View } from '../model/view.ts';
+import { agentAnswers, type NodeView, selfOf, type View } from '../model/view.ts';
 import { vipsOf } from '../model/vip.ts';
 import { instancesOf, othersOf } from './instances.ts';
 import { keepalivedPath, runtimeSocket } from './service.ts';
@@ -62,7 +62,7 @@ function mayBeReplaced(view: View): boolean {
     (node) =>
       node.record.id !== view.self &&
       inService(node) &&
-      (node.verdict === 'alive' || node.verdict === 'suspect') &&
+      agentAnswers(node) &&
       (node.facts === undefined || servesPages(node.facts)),
   );
 }

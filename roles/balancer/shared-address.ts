@@ -4,7 +4,7 @@ import { restartDropIn } from '../model/drop-in.ts';
 import { ensureFiles, ensureOff, ensureService, serviceFingerprint } from '../model/ensure.ts';
 import type { Observed } from '../model/observed.ts';
 import type { AwaitStep, FileSpec, Step, VacantStep } from '../model/step.ts';
-import { type NodeView, selfOf, type View } from '../model/view.ts';
+import { agentAnswers, type NodeView, selfOf, type View } from '../model/view.ts';
 import { vipsOf } from '../model/vip.ts';
 import { drainValue, endingSteps, shedSteps } from './handover.ts';
 import { instancesOf, othersOf } from './instances.ts';
@@ -80,7 +80,7 @@ function awaitOthers(view: View, observed: Observed): Step[] {
 
 /** Whether the node's report about itself is current, or can be awaited. */
 function canReport({ verdict, facts }: NodeView): boolean {
-  return verdict === 'alive' || verdict === 'suspect' || (verdict === 'unmanaged' && facts !== undefined);
+  return agentAnswers({ verdict }) || (verdict === 'unmanaged' && facts !== undefined);
 }
 
 function awaitBalancers(view: View, others: readonly NodeView[]): AwaitStep[] {

@@ -1,6 +1,6 @@
 import { holdsAll } from '../model/gtid.ts';
 import type { SqlStep } from '../model/step.ts';
-import { carriersOf, nameOf, type View } from '../model/view.ts';
+import { agentAnswers, carriersOf, nameOf, type View } from '../model/view.ts';
 import { accountSteps } from './accounts.ts';
 import { stopEvents } from './events.ts';
 import { followSteps } from './follow.ts';
@@ -99,7 +99,7 @@ export function withoutAckers(epoch: number): SqlStep {
  */
 function hasHeardReplicas(view: View, { source }: ServerState): boolean {
   const silent = carriersOf(view, 'db').filter(
-    ({ verdict, facts }) => facts === undefined && (verdict === 'alive' || verdict === 'suspect'),
+    ({ verdict, facts }) => facts === undefined && agentAnswers({ verdict }),
   );
   return source !== undefined || silent.length === 0;
 }

@@ -3,7 +3,7 @@ import { type AccountStage, stageIn } from './application-user.ts';
 import { type Details, longestDetail } from './facts.ts';
 import { canRun } from './requirements.ts';
 import { applicationFor } from './rollout.ts';
-import { carriersOf, type NodeView, type View } from './view.ts';
+import { agentAnswers, carriersOf, type NodeView, type View } from './view.ts';
 
 /** The state of one application on a web node, as reported in `facts.details.web`. */
 export interface ApplicationOnNode {
@@ -97,9 +97,7 @@ export function servesCurrent(view: View, node: NodeView): boolean {
  */
 export function servingNodes(view: View, release: Release | undefined): readonly NodeView[] {
   return carriersOf(view, 'web').filter((node) => {
-    const { verdict, facts } = node;
-    const there = verdict === 'alive' || verdict === 'suspect';
-    const state = facts?.health.web?.state;
-    return there && state !== undefined && state !== 'starting' && canRun(node, release);
+    const state = node.facts?.health.web?.state;
+    return agentAnswers(node) && state !== undefined && state !== 'starting' && canRun(node, release);
   });
 }

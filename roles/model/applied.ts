@@ -1,6 +1,6 @@
 import type { NodeId, RoleName } from './node.ts';
 import type { AwaitStep } from './step.ts';
-import { carriesOrEnds, type NodeView, type View } from './view.ts';
+import { agentAnswers, carriesOrEnds, type NodeView, type View } from './view.ts';
 
 /**
  * Joins revisions into the text that a role reports in `facts.applied`. These are the revisions of its
@@ -45,7 +45,7 @@ export function awaitTrafficEnd(
   role: 'balancer' | 'web' = 'balancer',
 ): AwaitStep[] {
   const nodes = view.nodes
-    .filter(({ verdict }) => verdict === 'alive' || verdict === 'suspect')
+    .filter(agentAnswers)
     .filter((node) => carriesOrEnds(node, role))
     .map(({ record }) => record.id);
   if (nodes.length === 0) return [];

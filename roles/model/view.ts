@@ -15,10 +15,14 @@ export function isReachable({ verdict }: { readonly verdict: Verdict }): boolean
   return verdict === 'alive' || verdict === 'suspect' || verdict === 'unmanaged';
 }
 
+/** Whether the agent of a node answers, even if it is late. */
+export function agentAnswers({ verdict }: { readonly verdict: Verdict }): boolean {
+  return verdict === 'alive' || verdict === 'suspect';
+}
+
 /** Whether the balancers send visitors to the web server of this node, and its agent reports on them. */
 export function hasVisitors({ record, verdict, facts }: NodeView): boolean {
-  const isHeard = verdict === 'alive' || verdict === 'suspect';
-  return isHeard && record.drained !== true && facts?.health.web?.state === 'ready';
+  return agentAnswers({ verdict }) && record.drained !== true && facts?.health.web?.state === 'ready';
 }
 
 /** One node in a view. `facts` is absent until the node has sent them. */

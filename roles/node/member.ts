@@ -7,7 +7,7 @@ import type { Observed, Wants } from '../model/observed.ts';
 import { paths } from '../model/paths.ts';
 import { servicesHealth } from '../model/service-health.ts';
 import type { CopyStep, FileSpec, Step } from '../model/step.ts';
-import { type NodeView, selfOf, type View } from '../model/view.ts';
+import { agentAnswers, type NodeView, selfOf, type View } from '../model/view.ts';
 import { etcdFact, voterMark } from '../model/voters.ts';
 import { etcd, etcdPki, etcdUnit, formerMember, memberFolder } from './service.ts';
 import { etcdNodesOf, hasSystemd, isOnlyVoter, isVoter, runsEtcd, votersOf } from './standing.ts';
@@ -103,8 +103,7 @@ function copiesInTurn(view: View, observed: Observed): readonly CopyStep[] {
   const earlier = voters.slice(0, Math.max(0, voters.indexOf(selfOf(view))));
   const waits = earlier.some(
     ({ verdict, facts }) =>
-      (verdict === 'alive' || verdict === 'suspect') &&
-      facts?.details?.node?.[pkiFact]?.split(' ')[0] !== wanted,
+      agentAnswers({ verdict }) && facts?.details?.node?.[pkiFact]?.split(' ')[0] !== wanted,
   );
   return waits ? copies.filter(({ to }) => to !== trustedCopy) : copies;
 }

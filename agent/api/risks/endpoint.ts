@@ -1,12 +1,12 @@
 import type { Risk } from '../../../coordinator/protocol/cluster.ts';
-import type { NodeView, View } from '../../../roles/model/view.ts';
+import { agentAnswers, type NodeView, type View } from '../../../roles/model/view.ts';
 
 /**
  * Returns problems that web nodes report about their access to the databases, and delays that replicas report. Nodes
  * that do not answer are left out, because nothing new is known about them.
  */
 export function endpointRisks(view: View): Risk[] {
-  const answering = view.nodes.filter(({ verdict }) => verdict === 'alive' || verdict === 'suspect');
+  const answering = view.nodes.filter(agentAnswers);
   const reporting = (role: 'web' | 'db', word: string, value: string): readonly NodeView[] =>
     answering.filter((node) => node.roles.includes(role) && node.facts?.details?.[role]?.[word] === value);
   return [

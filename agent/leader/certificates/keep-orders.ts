@@ -8,7 +8,7 @@ import { challengeRevision, keyField } from '../../../roles/model/certificate.ts
 import { MusterError } from '../../../roles/model/errors.ts';
 import type { NodeId } from '../../../roles/model/node.ts';
 import type { Clock, Decisions, Files, Snapshot, Transaction } from '../../../roles/model/ports.ts';
-import { carriersOf, type View } from '../../../roles/model/view.ts';
+import { agentAnswers, carriersOf, type View } from '../../../roles/model/view.ts';
 import type { AskOutside } from '../../host/outside.ts';
 import { openFields } from '../../identity/secrets/open.ts';
 import type { Journal } from '../../runtime/journal.ts';
@@ -85,9 +85,7 @@ function dueOrders({ snapshot, clock }: Turn): FoundOrder[] {
  * must know the answer to the challenge.
  */
 function balancersWithout(view: View, account: KeyedAccount): string | undefined {
-  const present = carriersOf(view, 'balancer').filter(
-    ({ verdict }) => verdict === 'alive' || verdict === 'suspect',
-  );
+  const present = carriersOf(view, 'balancer').filter(agentAnswers);
   if (present.length === 0) return 'certificates wait until a balancer is up';
   const revision = challengeRevision(account);
   const missing = present.filter((node) => !hasApplied(node, 'balancer', revision));
