@@ -800,7 +800,7 @@ closed_ports() {
         else for (one = ends[1] + 0; one <= ends[2] + 0; one++) closed[one] = i
     }
     /managed by iptables-nft/ { managed[$4, $5] }
-    $1 == "table" { skipped = ($2, $3) in managed || $2 !~ /^(ip|inet)$/ || $3 ~ /^(muster|firewalld)$/ }
+    $1 == "table" { skipped = ($2, $3) in managed || $2 !~ /^(ip|inet)$/ || $3 ~ /^(muster|muster_handover|firewalld)$/ }
     $1 == "chain" { elsewhere = first = 0 }
     / hook / { first = / hook input /; elsewhere = !first }
     $1 == "-A" { elsewhere = !($2 in used); first = $2 == "INPUT"; if ($(NF - 1) == "-j") used[$NF] }

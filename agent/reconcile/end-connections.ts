@@ -1,4 +1,4 @@
-import { firewallTable, leavingAddresses } from '../../roles/model/adverts.ts';
+import { leavingAddresses } from '../../roles/model/adverts.ts';
 import { MusterError } from '../../roles/model/errors.ts';
 import type { Clock, Commands } from '../../roles/model/ports.ts';
 
@@ -20,9 +20,9 @@ export async function endConnections(
   { commands, clock }: { readonly commands: Commands; readonly clock: Clock },
   addresses: readonly string[],
 ): Promise<void> {
-  const { family, table } = firewallTable;
+  const { table, set } = leavingAddresses;
   const elements = addresses.map((address) => `${address} timeout ${closedSeconds}s`).join(', ');
-  const argv = ['nft', 'add', 'element', family, table, leavingAddresses, `{ ${elements} }`] as const;
+  const argv = ['nft', 'add', 'element', 'inet', table, set, `{ ${elements} }`] as const;
   const { exitCode, stderr } = await commands.run(argv, { timeoutMs: commandTimeoutMs });
   if (exitCode !== 0) {
     throw new MusterError('command-failed', {

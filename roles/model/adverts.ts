@@ -3,8 +3,11 @@ import type { Observed } from './observed.ts';
 /** The set in muster's nftables table with the addresses that may send VRRP adverts to this node. */
 export const advertSources = 'balancers';
 
-/** The set in the same table with the shared addresses that this node is about to give up. */
-export const leavingAddresses = 'leaving';
+/**
+ * The set with the shared addresses that this node is about to give up. It has a table of its own, because new rules replace
+ * muster's main table with all its sets. A node that is being removed gets new rules every few seconds.
+ */
+export const leavingAddresses = { table: 'muster_handover', set: 'leaving' } as const;
 
 /** The question for the listing of muster's nftables table. */
 export const firewallTable = { kind: 'table', family: 'inet', table: 'muster' } as const;

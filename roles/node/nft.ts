@@ -6,7 +6,7 @@ import type { Adverts } from './adverts.ts';
 import type { OpenPort } from './open-ports.ts';
 import { firewall, rulesPath } from './service.ts';
 
-/** muster's own table. No other table is read, changed or flushed. */
+/** muster's main table. No table of another program is read, changed or flushed. */
 const tableName = firewallTable.table;
 
 const unitFile = `/etc/systemd/system/${firewall.unit}`;
@@ -29,6 +29,23 @@ export const firstPacket = 'tcp flags & (fin | syn | rst | ack) == syn';
 /** Linux gives outgoing connections ports from this number on (net.ipv4.ip_local_port_range). */
 const firstOutgoingPort = 32_768;
 
+/** Holds back new connections to a shared address that is about to move. `flush table` keeps the elements of the set. */
+const handoverRules = [
+  `table inet ${leavingAddresses.table}`,
+  `flush table inet ${leavingAddresses.table}`,
+  `table inet ${leavingAddresses.table} {`,
+  `  set ${leavingAddresses.set} {`,
+  '    type ipv4_addr',
+  '    flags timeout',
+  '  }',
+  '',
+  '  chain input {',
+  '    type filter hook input priority filter; policy accept;',
+  `    ip daddr @${leavingAddresses.set} iifname != "lo" ${firstPacket} drop`,
+  '  }',
+  '}',
+];
+
 /**
  * The rules in nft's syntax. One transaction deletes the former table and adds the new one. A stranger gets the same
  * answer as if nothing listened on the port. The kernel does not track connections: a balancer has too many.
@@ -36,20 +53,15 @@ const firstOutgoingPort = 32_768;
 export function rulesText(ports: readonly OpenPort[], adverts?: Adverts): string {
   return lines(
     ownedBy('node'),
+    ...handoverRules,
     `table inet ${tableName}`,
     `delete table inet ${tableName}`,
     `table inet ${tableName} {`,
-    `  set ${leavingAddresses} {`,
-    '    type ipv4_addr',
-    '    flags timeout',
-    '  }',
-    '',
     ...ports.map(({ port, from }) => setOf(callersOf(port), from)),
     ...(adverts === undefined ? [] : setOf(advertSources, adverts.from)),
     '  chain input {',
     '    type filter hook input priority filter; policy accept;',
     `    iifname "lo" accept comment "${markOf(ports, adverts)}"`,
-    `    ip daddr @${leavingAddresses} ${firstPacket} drop`,
     ...ports.map(({ port }) => `    tcp dport ${port} ip saddr @${callersOf(port)} accept`),
     ...refusals(ports.map(({ port }) => port)),
     ...(adverts === undefined ? [] : advertRules(adverts)),
@@ -118,6 +130,7 @@ export function firewallUnit(): string {
     `ExecStart=${load}`,
     `ExecReload=${load}`,
     `ExecStop=-/usr/sbin/nft delete table inet ${tableName}`,
+    `ExecStop=-/usr/sbin/nft delete table inet ${leavingAddresses.table}`,
     '',
     '[Install]',
     'WantedBy=sysinit.target',

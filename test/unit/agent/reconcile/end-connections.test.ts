@@ -16,7 +16,7 @@ test.each([
     look += 1;
     return { stdout: look > open ? '' : 'ESTAB 0 0 10.77.0.100:80 10.77.0.7:40000' };
   };
-  const commands = new FakeCommands({ 'nft add element inet muster leaving': {}, ss });
+  const commands = new FakeCommands({ 'nft add element inet muster_handover leaving': {}, ss });
   const ending = endConnections({ commands, clock }, addresses);
   await clock.advance(5_000);
   await ending;
