@@ -14,6 +14,18 @@ import { drainTrack, groupIn } from './vrrp.ts';
  */
 const shedSeconds = keepAliveSeconds + 1;
 
+/** The address moves after this time even if slow requests are open. A WebSocket may never end. */
+const longestShedSeconds = 60;
+
+/**
+ * Whether a visitor's request has been open for more than 3 s. It would probably not end in the 3 s for which new
+ * connections are held back (`endingSteps`). HAProxy writes ages as `4s`, `1m5s`, `2h3m` or `1d2h`.
+ */
+function hasSlowRequest(observed: Observed): boolean {
+  const answer = observed.answers['requests'];
+  return answer?.ok === true && / fe=https? .* age=(?![0-3]s )\d/.test(answer.text);
+}
+
 /** HAProxy's uptime in seconds. Plans have no clock, so they use this value. */
 function uptime(observed: Observed): number | undefined {
   const answer = observed.answers['info'];
@@ -120,9 +132,9 @@ function staysWithoutAddress(view: View, observed: Observed): boolean {
 }
 
 /**
- * The value for the track file of the drain. It is 1 once the clients have been told to leave, or at once if they get
- * no pages here. After that it stays 1 until this node serves pages again and keepalived sends from the machine's
- * present address.
+ * The value for the track file of the drain. It is 1 once the clients have been told to leave and slow requests have
+ * ended, or at once if they get no pages here. After that it stays 1 until this node serves pages again and keepalived
+ * sends from the machine's present address.
  */
 export function drainValue(view: View, observed: Observed): '0' | '1' {
   if (refusesUsers(view, observed)) return '1';
@@ -132,7 +144,8 @@ export function drainValue(view: View, observed: Observed): '0' | '1' {
   const [now, since] = [uptime(observed), shedSince(observed)];
   // A HAProxy that does not answer has no clients.
   if (now === undefined || since === undefined) return '1';
-  return since > 0 && now + 1 - since >= shedSeconds ? '1' : '0';
+  const waitSeconds = hasSlowRequest(observed) ? longestShedSeconds : shedSeconds;
+  return since > 0 && now + 1 - since >= waitSeconds ? '1' : '0';
 }
 
 /**

@@ -7,9 +7,10 @@ import { healthHost, healthPath } from '../model/well-known.ts';
 import { canaryQuestions } from './canaries.ts';
 import { certificateFolder, folderQuestion } from './certificates.ts';
 import { closureQuestions } from './closures.ts';
+import { givesUpAddress } from './handover.ts';
 import { previewQuestions } from './previews.ts';
 import { purgeQuestions } from './purges.ts';
-import { haproxy, keepalived, keepalivedPath, runtimeSocket } from './service.ts';
+import { configPath, haproxy, keepalived, keepalivedPath, runtimeSocket } from './service.ts';
 import { sessionQuestions } from './sessions.ts';
 import { drainTrack } from './vrrp.ts';
 import { addressWatch } from './watch-address.ts';
@@ -26,6 +27,7 @@ export function wants(files: readonly string[], view: View): Wants {
       ...(shared ? sharedQuestions(vips) : {}),
       ...(shared ? { own: { kind: 'address', address: selfOf(view).record.address } as const } : {}),
       ...(shared ? { firewall: firewallTable } : {}),
+      ...(shared && givesUpAddress(view) ? { requests: openRequests } : {}),
       [folderQuestion]: { kind: 'directory', path: certificateFolder },
       ...purgeQuestions,
       ...sessionQuestions,
@@ -45,6 +47,9 @@ export function wants(files: readonly string[], view: View): Wants {
     texts: [configPath, ipv6Path, ...(shared ? [keepalivedPath, drainTrack] : [])],
   };
 }
+
+/** The answer has a line for each request, so it is asked for only during a handover. */
+const openRequests = { kind: 'runtime', socket: runtimeSocket, command: 'show sess' } as const;
 
 /** Questions about the progress of a handover, and whether the address is on this machine. */
 function sharedQuestions(vips: readonly Vip[]): Wants['questions'] {
@@ -67,8 +72,6 @@ const ipv6Path = '/proc/net/if_inet6';
 export function hasIpv6({ texts }: Observed): boolean {
   return texts[ipv6Path] !== undefined;
 }
-
-export const configPath = '/etc/haproxy/haproxy.cfg';
 
 /** Long enough for HAProxy's three attempts at a web server that is restarting. */
 const siteTimeoutMs = 5_000;

@@ -6,8 +6,7 @@ import { type Slot, slotCommands, slotCount, slotsOf } from '../model/slots.ts';
 import { inSlots, runningSlots, writtenSlots } from '../model/slots-observed.ts';
 import type { Step } from '../model/step.ts';
 import type { NodeView, View } from '../model/view.ts';
-import { configPath } from './observed.ts';
-import { runtimeSocket } from './service.ts';
+import { configPath, runtimeSocket } from './service.ts';
 import { type ServedGroup, slotsIn, webGroups } from './web-groups.ts';
 import { workerSlots } from './worker-requests.ts';
 

@@ -1,5 +1,6 @@
 import type { ServiceSpec } from '../model/service.ts';
 
+export const configPath = '/etc/haproxy/haproxy.cfg';
 export const runtimeSocket = '/run/haproxy/admin.sock';
 
 /**
@@ -15,7 +16,7 @@ export const haproxy: ServiceSpec = {
     // be supervised.
     '-db',
     '-f',
-    '/etc/haproxy/haproxy.cfg',
+    configPath,
     '-p',
     '/run/haproxy.pid',
     '-S',

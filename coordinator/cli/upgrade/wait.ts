@@ -36,8 +36,8 @@ const steadyMs = 20_000;
 /** Running requests of a drained node end in this time. */
 const finishMs = 10_000;
 
-/** Another balancer takes the shared address within seconds. */
-const handoverMs = 60_000;
+/** A balancer keeps the shared address for up to a minute while slow requests are open. */
+const handoverMs = 120_000;
 
 /** Throws `upgrade-failed` if the cluster cannot lose a node now. `ignored`: see `obstacleIn`. */
 export function requireHealthy(run: Run, ignored: readonly string[]): Promise<void> {

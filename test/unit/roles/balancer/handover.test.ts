@@ -274,6 +274,20 @@ describe('a drained balancer', () => {
     expect(endingSteps(pair(true), seen).map(({ kind }) => kind)).toEqual(steps);
   });
 
+  it.each([
+    { frontend: 'http', age: '3s', seconds: 16, file: '1' },
+    { frontend: 'http', age: '4s', seconds: 16, file: '0' },
+    { frontend: 'https', age: '21s', seconds: 16, file: '0' },
+    { frontend: 'https', age: '1m2s', seconds: 59, file: '0' },
+    { frontend: 'https', age: '1m2s', seconds: 60, file: '1' },
+    { frontend: 'origin', age: '21s', seconds: 16, file: '1' },
+  ])('writes $file after $seconds s with a request to $frontend of age $age', (one) => {
+    const seen = haproxy(100 + one.seconds, 101);
+    const text = `0x55d0: proto=tcpv4 src=10.77.0.1:40000 fe=${one.frontend} be=web srv=slot1 ts=00 epoch=0 age=${one.age} calls=2\n`;
+    const answers = { ...seen.answers, requests: { ok: true, status: 200, text } as const };
+    expect(drainValue(pair(true), { ...seen, answers })).toBe(one.file);
+  });
+
   it('takes the address again when no other balancer can hold it', () => {
     expect(drainValue(pair(true, node(2, false, { verdict: 'unreachable' })), haproxy(200, 101, '1'))).toBe(
       '0',

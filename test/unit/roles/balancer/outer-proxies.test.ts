@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { balancer } from '../../../../roles/balancer/index.ts';
-import { configPath } from '../../../../roles/balancer/observed.ts';
+import { configPath } from '../../../../roles/balancer/service.ts';
 import { BalancerSettings } from '../../../../roles/balancer/settings.ts';
 import { nothingObserved } from '../../../../roles/model/observed.ts';
 import { applySteps } from '../../../support/apply-steps.ts';

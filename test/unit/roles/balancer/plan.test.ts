@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { balancer } from '../../../../roles/balancer/index.ts';
-import { configPath } from '../../../../roles/balancer/observed.ts';
+import { configPath } from '../../../../roles/balancer/service.ts';
 import { BalancerSettings } from '../../../../roles/balancer/settings.ts';
 import type { Application } from '../../../../roles/model/application.ts';
 import { nothingObserved, type Observed } from '../../../../roles/model/observed.ts';
