@@ -76,8 +76,8 @@ async function runOrThrow(site: Site, argv: readonly string[], limitMs?: number)
   const { exitCode, stderr } = await run(site, argv, limitMs);
   if (exitCode === 0) return;
   throw new MusterError('file-refused', {
-    what: `the files of the archive could not be copied to ${argv.at(-1) ?? ''}`,
-    why: stderr.trim(),
+    what: `the files of the archive could not be copied to ${argv.at(-1) ?? ''}: ${stderr.trim()}`,
+    why: `${argv.join(' ')} failed`,
     next: 'muster status; muster doctor',
   });
 }

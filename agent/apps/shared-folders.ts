@@ -120,8 +120,8 @@ async function make({ commands }: SharedFolderParts, argv: readonly string[]): P
   const { exitCode, stderr } = await commands.run([program, ...words], { timeoutMs });
   if (exitCode === 0) return;
   throw new MusterError('file-refused', {
-    what: `${argv.at(-1) ?? ''} could not be created`,
-    why: stderr.trim(),
+    what: `${argv.at(-1) ?? ''} could not be created: ${stderr.trim()}`,
+    why: `${argv.join(' ')} failed`,
     next: 'muster status; muster doctor',
   });
 }

@@ -65,7 +65,7 @@ it.each([
   {
     what: 'end the deploy if they are refused again',
     refusals: 2,
-    result: { reason: { code: 'file-refused' } },
+    result: { reason: { code: 'file-refused', message: expect.stringMatching(/could not be created: \S/) } },
   },
 ])('$what', async ({ refusals, result }) => {
   const [clock, questions] = [new FakeClock(), new FakeQuestions()];
