@@ -65,7 +65,7 @@ it.each([
   {
     what: 'end the deploy if they are refused again',
     refusals: 2,
-    result: { reason: { code: 'file-refused', message: expect.stringMatching(/could not be created: \S/) } },
+    result: { reason: { code: 'file-refused', message: expect.stringContaining('No space left') } },
   },
 ])('$what', async ({ refusals, result }) => {
   const [clock, questions] = [new FakeClock(), new FakeQuestions()];
@@ -73,7 +73,7 @@ it.each([
   const exitCodes = Array.from({ length: refusals }, () => 1);
   const commands = new FakeCommands({
     '/usr/bin/find': {},
-    '/usr/bin/setpriv': () => ({ exitCode: exitCodes.pop() ?? 0 }),
+    '/usr/bin/setpriv': () => ({ exitCode: exitCodes.pop() ?? 0, stderr: 'No space left' }),
   });
   const shop = { name: 'shop', stage: 'user', isNew: true } as const;
   const ended = Promise.allSettled([
