@@ -16,8 +16,8 @@ import { schedule } from './schedule.ts';
 /** What an application noticed of one fault. */
 interface Outcome {
   readonly fault: string;
-  /** The longest time between two acknowledged writes. */
-  readonly pauseMs: number;
+  /** The longest time between two acknowledged writes. Undefined if the fault also ended the writer. */
+  readonly pauseMs: number | undefined;
   readonly acknowledged: number;
 }
 
@@ -98,7 +98,7 @@ export async function playFault(
   say(`  the primary ${scene.primary.name} ${moved}; ${summaryOf(report)}`);
   return {
     fault: fault.id,
-    pauseMs: report.pauseMs,
+    pauseMs: fault.endsApplication === true ? undefined : report.pauseMs,
     acknowledged: report.acknowledged.length + commits.length,
   };
 }
@@ -127,7 +127,9 @@ function sayOutcomes(outcomes: readonly Outcome[]): void {
   say(`${outcomes.length} faults; none of ${rows} acknowledged rows was lost\n`);
   say(tableHead);
   for (const fault of [...new Set(outcomes.map((outcome) => outcome.fault))].sort()) {
-    const pauses = outcomes.filter((outcome) => outcome.fault === fault).map(({ pauseMs }) => pauseMs);
-    say(row(`longest time without a write: ${fault}`, figure(pauses), 'ms', 0));
+    const pauses = outcomes
+      .filter((outcome) => outcome.fault === fault)
+      .flatMap(({ pauseMs }) => pauseMs ?? []);
+    if (pauses.length > 0) say(row(`longest time without a write: ${fault}`, figure(pauses), 'ms', 0));
   }
 }
