@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { GATEWAY } from '../../core/address.ts';
 import { type StatusCheck, waitForStatus } from '../../harness/agreement.ts';
 import { startAuthority } from '../../harness/authority.ts';
 import { openBrowser } from '../../harness/browser.ts';
@@ -110,6 +111,8 @@ describe('a site that grows from one machine to five', () => {
   });
 
   test('no request fails and no write is lost while the cluster grows to five and its roles move', async () => {
+    // Writes wait during a switchover. If all came from one address, they would exceed its limit of open requests.
+    await muster(b1, 'settings', 'set', `balancer.trusted=[${GATEWAY}]`, '--yes');
     const ledger = startLedger({ address: vip, host: sampleHost, entriesPerSecond: 20, uploadsPerSecond: 2 });
     const common = { host: sampleHost, timeoutMs: 20_000 };
     const pages = startLoad({ ...common, url: `http://${vip}/`, requestsPerSecond: 30 });
