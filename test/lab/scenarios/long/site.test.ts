@@ -124,9 +124,9 @@ describe('a site that grows from one machine to five', () => {
     const [written, ...read] = await Promise.all([ledger.stop(), pages.stop(), files.stop()]);
     const sent = read.map((report) => report.sent).join(' pages and ');
     process.stderr.write(`site: ${JSON.stringify(written)}, ${sent} files\n`);
+    expect(await ledger.lost()).toEqual([]);
     expect(read.flatMap((report) => report.failures)).toEqual([]);
     expect(written.kinds).toEqual({});
-    expect(await ledger.lost()).toEqual([]);
   });
 
   test.each([
