@@ -6,6 +6,7 @@ import { type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { clusterOf } from '../../harness/join.ts';
 import { waitForCopies } from '../../harness/missing.ts';
 import { muster } from '../../harness/operator.ts';
+import { overloadCpu } from '../../harness/overload-cpu.ts';
 import { primaryOn } from '../../harness/primary.ts';
 import { deployMs } from '../../harness/sample.ts';
 
@@ -30,12 +31,7 @@ afterAll(() => lab.close());
 
 test('a primary whose CPU is overloaded still sends heartbeats, and stays the primary', async () => {
   expect(await primaryOn(b1)).toBe('b1');
-  // They wait a second, because the first ones would delay the start of the others.
-  const busy = `for i in $(seq ${processes}); do (sleep 1; while :; do :; done) & done; wait`;
-  const load = b1.exec(['timeout', String(busySeconds), 'sh', '-c', busy], {
-    reject: false,
-    timeoutMs: settleMs,
-  });
+  const load = overloadCpu(b1, { processes, seconds: busySeconds, timeoutMs: settleMs });
   const verdicts: unknown[] = [];
   while ((await Promise.race([load, pause(sampleMs)])) === undefined)
     verdicts.push((await statusOf(lab.machine('b2'))).nodes.find(({ name }) => name === 'b1')?.verdict);

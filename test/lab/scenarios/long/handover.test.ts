@@ -4,6 +4,7 @@ import { type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { clusterOf } from '../../harness/join.ts';
 import { type Load, startLoad } from '../../harness/load.ts';
 import { muster, waitForHolder } from '../../harness/operator.ts';
+import { overloadCpu } from '../../harness/overload-cpu.ts';
 import { vip, visitsPerSecond } from '../../harness/visitors.ts';
 
 const settleMs = 120_000;
@@ -48,12 +49,7 @@ test('no request fails when the firewall gets new rules while the holder is drai
 
 test('a holder whose CPU is overloaded still accepts all new connections', async () => {
   const load = visit('/', visitsPerSecond());
-  // They wait a second, because the first ones would delay the start of the others.
-  const busy = `for i in $(seq ${processes}); do (sleep 1; while :; do :; done) & done; wait`;
-  await holder.exec(['timeout', String(busySeconds), 'sh', '-c', busy], {
-    reject: false,
-    timeoutMs: settleMs,
-  });
+  await overloadCpu(holder, { processes, seconds: busySeconds, timeoutMs: settleMs });
   expect((await load.stop()).kinds).toEqual({});
 });
 
