@@ -24,6 +24,10 @@ const allReady =
 /** Writes may fail for some seconds of several minutes. */
 const refusedAtMostOneIn = 10;
 
+/** The number of writes that failed because a folder seemed to have another owner. */
+const denials = ({ refused }: { readonly refused: readonly string[] }): number =>
+  refused.filter((line) => line.includes('Permission denied')).length;
+
 const risksOn = async (machine: LabMachine): Promise<readonly string[]> =>
   (await statusOf(machine)).risks.map(({ code }) => code);
 
@@ -91,9 +95,19 @@ describe('common files over GlusterFS', () => {
     expect(await b1.readFile(`${shared}/second`)).toBe('second\n');
   });
 
+  test('a node that has read a file sees new content of the same size', async () => {
+    await b2.exec(['sh', '-c', `echo SECOND > ${shared}/second`]);
+    const isNew = async (): Promise<boolean> => (await b1.readFile(`${shared}/second`)) === 'SECOND\n';
+    await eventually('b1 reads the new content', async () => (await isNew()) || undefined, {
+      deadlineMs: stallMs,
+    });
+  });
+
   test('a third node joins: an application uses its private files before they are copied', async () => {
     const fill = 'umask 077; mkdir -p a/b/c; for i in $(seq 100); do echo x | tee a/$i a/b/$i a/b/c/$i; done';
     await b1.exec(inUploads('www-data', fill));
+    // The bricks tell a client only about the changes of other clients.
+    const other = await startWriting(b2, `${shared}/uploads`);
     let wasCalledSafe = false;
     await join(b3, await tokenOn(b1));
     await eventually(
@@ -115,6 +129,7 @@ describe('common files over GlusterFS', () => {
     } finally {
       await setHealing(b1, 'enable');
     }
+    expect(denials(await other.stop())).toBe(0);
     expect(wasCalledSafe).toBe(false);
   });
 
@@ -129,6 +144,7 @@ describe('common files over GlusterFS', () => {
     process.stderr.write(
       `storage: ${done} files written, ${refused} writes failed while one copy became three\n`,
     );
+    expect(denials(written)).toBe(0);
     expect(refused).toBeLessThan(done / refusedAtMostOneIn);
     expect(await risksOn(b1)).not.toContain('one-copy');
   });
