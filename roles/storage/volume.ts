@@ -71,12 +71,14 @@ export function poolSeen(answer: Answer | undefined): {
  * The options of the volume.
  *
  * The clients of a dead server wait once for `ping-timeout`, which is 42 s by default. With three copies, a write
- * needs two of them (`quorum-type`). Clients cache sizes and times for a minute, and drop them when another client
- * changes them (`cache-invalidation`). Small files gain most. The search for changes that a copy has missed runs
+ * needs two of them (`quorum-type`). Clients drop the cached content of a file when another client
+ * changes it (`cache-invalidation`). The search for changes that a copy has missed runs
  * every minute, not every ten. When files move to new space, applications come first (`rebal-throttle`).
  *
  * The kernel of each client checks the permissions. The bricks must not check them again (`features.acl`): a new copy of a
  * file belongs to root until its content is complete. Two new bricks would refuse the application its own files meanwhile.
+ * For the same reason, clients must not reuse cached owners (`md-cache-timeout`): that cache accepts them from every brick,
+ * also from an incomplete one (`mdc_invalidate` in md-cache.c, 10.3). The kernel still keeps them for a second.
  */
 export const volumeOptions = {
   'network.ping-timeout': '5',
@@ -87,6 +89,6 @@ export const volumeOptions = {
   'features.cache-invalidation': 'on',
   'features.cache-invalidation-timeout': '60',
   'performance.cache-invalidation': 'on',
-  'performance.md-cache-timeout': '60',
+  'performance.md-cache-timeout': '0',
   'network.inode-lru-limit': '50000',
 } as const;
