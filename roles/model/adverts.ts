@@ -4,10 +4,13 @@ import type { Observed } from './observed.ts';
 export const advertSources = 'balancers';
 
 /**
- * The set with the shared addresses that this node is about to give up. It has a table of its own, because new rules replace
+ * The table that holds back connections to a shared address that is about to move. It is separate, because new rules replace
  * muster's main table with all its sets. A node that is being removed gets new rules every few seconds.
  */
-export const leavingAddresses = { table: 'muster_handover', set: 'leaving' } as const;
+export const handoverTable = 'muster_handover';
+
+/** Matches the first packet of a connection. */
+export const firstPacket = 'tcp flags & (fin | syn | rst | ack) == syn';
 
 /** The question for the listing of muster's nftables table. */
 export const firewallTable = { kind: 'table', family: 'inet', table: 'muster' } as const;

@@ -1,8 +1,7 @@
-import { firewallTable } from '../model/adverts.ts';
+import { firewallTable, firstPacket } from '../model/adverts.ts';
 import { listen } from '../model/listen.ts';
 import { lines } from '../model/text.ts';
 import { carriesOrEnds, type View } from '../model/view.ts';
-import { firstPacket } from './nft.ts';
 
 /**
  * Allows only root to connect to GlusterFS. GlusterFS trusts every client that says it is root. So PHP could

@@ -1,4 +1,4 @@
-import { advertSources, firewallTable, leavingAddresses } from '../model/adverts.ts';
+import { advertSources, firewallTable, firstPacket, handoverTable } from '../model/adverts.ts';
 import { callersOf } from '../model/cache-callers.ts';
 import { fingerprint } from '../model/fingerprint.ts';
 import { lines, ownedBy } from '../model/text.ts';
@@ -23,28 +23,8 @@ export function markOf(ports: readonly OpenPort[], adverts?: Adverts): string {
   return `muster ${fingerprint(adverts === undefined ? ports : [ports, adverts])}`;
 }
 
-/** Matches the first packet of a connection. */
-export const firstPacket = 'tcp flags & (fin | syn | rst | ack) == syn';
-
 /** Linux gives outgoing connections ports from this number on (net.ipv4.ip_local_port_range). */
 const firstOutgoingPort = 32_768;
-
-/** Holds back new connections to a shared address that is about to move. `flush table` keeps the elements of the set. */
-const handoverRules = [
-  `table inet ${leavingAddresses.table}`,
-  `flush table inet ${leavingAddresses.table}`,
-  `table inet ${leavingAddresses.table} {`,
-  `  set ${leavingAddresses.set} {`,
-  '    type ipv4_addr',
-  '    flags timeout',
-  '  }',
-  '',
-  '  chain input {',
-  '    type filter hook input priority filter; policy accept;',
-  `    ip daddr @${leavingAddresses.set} iifname != "lo" ${firstPacket} drop`,
-  '  }',
-  '}',
-];
 
 /**
  * The rules in nft's syntax. One transaction deletes the former table and adds the new one. A stranger gets the same
@@ -53,7 +33,6 @@ const handoverRules = [
 export function rulesText(ports: readonly OpenPort[], adverts?: Adverts): string {
   return lines(
     ownedBy('node'),
-    ...handoverRules,
     `table inet ${tableName}`,
     `delete table inet ${tableName}`,
     `table inet ${tableName} {`,
@@ -130,7 +109,7 @@ export function firewallUnit(): string {
     `ExecStart=${load}`,
     `ExecReload=${load}`,
     `ExecStop=-/usr/sbin/nft delete table inet ${tableName}`,
-    `ExecStop=-/usr/sbin/nft delete table inet ${leavingAddresses.table}`,
+    `ExecStop=-/usr/sbin/nft delete table inet ${handoverTable}`,
     '',
     '[Install]',
     'WantedBy=sysinit.target',

@@ -1,8 +1,7 @@
-import { firewallTable } from '../model/adverts.ts';
+import { firewallTable, firstPacket } from '../model/adverts.ts';
 import { userIdOf } from '../model/application-user.ts';
 import { lines } from '../model/text.ts';
 import type { View } from '../model/view.ts';
-import { firstPacket } from './nft.ts';
 
 /** SMTP, also with TLS, and the port that providers offer where 25 is closed. */
 const mailPorts = [25, 465, 587, 2525];

@@ -1,8 +1,7 @@
-import { firewallTable } from '../model/adverts.ts';
+import { firewallTable, firstPacket } from '../model/adverts.ts';
 import { userIds } from '../model/application-user.ts';
 import { lines } from '../model/text.ts';
 import type { View } from '../model/view.ts';
-import { firstPacket } from './nft.ts';
 import { firstFreePort, ownPortsText, rangeText, usersOf } from './taken-ports.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { firewallTable } from '../model/adverts.ts';
+import { firewallTable, firstPacket } from '../model/adverts.ts';
 import { userIdOf, userIds } from '../model/application-user.ts';
 import { type PortRange, workerPorts } from '../model/http-workers.ts';
 import { listen } from '../model/listen.ts';
@@ -8,7 +8,6 @@ import { sessionPort } from '../model/session-stores.ts';
 import { lines } from '../model/text.ts';
 import { selfOf, type View } from '../model/view.ts';
 import { vipsOf } from '../model/vip.ts';
-import { firstPacket } from './nft.ts';
 
 /**
  * An application can listen on a port of muster, or on one of another application, while the service of this port does not

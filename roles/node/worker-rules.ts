@@ -1,9 +1,8 @@
-import { firewallTable } from '../model/adverts.ts';
+import { firewallTable, firstPacket } from '../model/adverts.ts';
 import { userIdOf } from '../model/application-user.ts';
 import { withHttpWorkers, workerPortsOf } from '../model/http-workers.ts';
 import { lines } from '../model/text.ts';
 import type { View } from '../model/view.ts';
-import { firstPacket } from './nft.ts';
 
 /** root, for the agent, and www-data, for the HAProxy in front of the workers. Debian gives www-data this id everywhere. */
 const proxyUsers = '0, 33';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { endConnections } from '../../../../agent/reconcile/end-connections.ts';
 import { FakeClock } from '../../../support/fake-clock.ts';
-import { FakeCommands } from '../../../support/fake-commands.ts';
+import { FakeCommands, type Script } from '../../../support/fake-commands.ts';
 
 const addresses = ['10.77.0.100', '10.77.0.101'];
 
@@ -16,16 +16,21 @@ test.each([
     look += 1;
     return { stdout: look > open ? '' : 'ESTAB 0 0 10.77.0.100:80 10.77.0.7:40000' };
   };
-  const commands = new FakeCommands({ 'nft add element inet muster_handover leaving': {}, ss });
+  let rules: unknown;
+  const nft: Script = (_, { input }) => {
+    rules = input;
+    return {};
+  };
+  const commands = new FakeCommands({ nft, ss });
   const ending = endConnections({ commands, clock }, addresses);
   await clock.advance(5_000);
   await ending;
   expect(look).toBe(looks);
-  expect(commands.lines[0]).toContain('{ 10.77.0.100 timeout 10s, 10.77.0.101 timeout 10s }');
+  expect(rules).toContain('{ 10.77.0.100 timeout 10s, 10.77.0.101 timeout 10s }');
   expect(commands.lines[1]).toMatch(/src 10.77.0.100 or src 10.77.0.101$/);
 });
 
-test('without its firewall the address stays', async () => {
+test('the address stays if the kernel refuses the rules', async () => {
   const commands = new FakeCommands({ nft: { exitCode: 1, stderr: 'Error: No such file or directory' } });
   const ending = endConnections({ commands, clock: new FakeClock() }, addresses);
   await expect(ending).rejects.toMatchObject({ code: 'command-failed' });
