@@ -79,6 +79,8 @@ export function poolSeen(answer: Answer | undefined): {
  * file belongs to root until its content is complete. Two new bricks would refuse the application its own files meanwhile.
  * For the same reason, clients must not reuse cached owners (`md-cache-timeout`): that cache accepts them from every brick,
  * also from an incomplete one (`mdc_invalidate` in md-cache.c, 10.3). The kernel still keeps them for a second.
+ *
+ * Only the kernel caches content. After a change, it would fill its cache from the client's older one (`quick-read`), and keep that.
  */
 export const volumeOptions = {
   'network.ping-timeout': '5',
@@ -90,5 +92,6 @@ export const volumeOptions = {
   'features.cache-invalidation-timeout': '60',
   'performance.cache-invalidation': 'on',
   'performance.md-cache-timeout': '0',
+  'performance.quick-read': 'off',
   'network.inode-lru-limit': '50000',
 } as const;

@@ -42,6 +42,9 @@ export function sharedFiles(view: View): FileSpec[] {
  * path can contain.
  *
  * A client that finds no volume unmounts the hidden point again. `show` must not mount the empty folder then: it is in memory.
+ *
+ * With `--auto-invalidation`, the kernel drops the cached content of a file when its time changes, and not only its size.
+ * The help text of 10.3 calls this the default, but it is off.
  */
 function mountScript(view: View): string {
   return lines(
@@ -65,7 +68,7 @@ function mountScript(view: View): string {
     'show &',
     'exec /usr/sbin/glusterfs --no-daemon --process-name fuse --log-level WARNING \\',
     `  --log-file /var/log/glusterfs/shared.log --volfile-id ${volumeName} \\`,
-    '  --xlator-option meta-autoload.meta-dir-name=not/shown \\',
+    '  --auto-invalidation=yes --xlator-option meta-autoload.meta-dir-name=not/shown \\',
     serversOf(view).map((name) => `  --volfile-server ${name} \\`),
     '  "$hidden"',
   );

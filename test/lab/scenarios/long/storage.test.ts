@@ -95,12 +95,26 @@ describe('common files over GlusterFS', () => {
     expect(await b1.readFile(`${shared}/second`)).toBe('second\n');
   });
 
-  test('a node that has read a file sees new content of the same size', async () => {
-    await b2.exec(['sh', '-c', `echo SECOND > ${shared}/second`]);
-    const isNew = async (): Promise<boolean> => (await b1.readFile(`${shared}/second`)) === 'SECOND\n';
-    await eventually('b1 reads the new content', async () => (await isNew()) || undefined, {
-      deadlineMs: stallMs,
-    });
+  test('a node that keeps reading files sees new content of the same size', async () => {
+    const write = (text: string): Promise<unknown> =>
+      b2.exec(['sh', '-c', `for i in $(seq 20); do echo ${text} > ${shared}/page-$i; sleep 0.1; done`]);
+    const read = `cat ${shared}/page-*`;
+    await write('old');
+    await b1.exec(['sh', '-c', read]);
+    await b1.exec([
+      'systemd-run',
+      '--unit=reads',
+      'sh',
+      '-c',
+      `while sleep 0.02; do ${read}; done >/dev/null`,
+    ]);
+    await write('new');
+    await b1.exec(['systemctl', 'stop', 'reads']);
+    await eventually(
+      'b1 reads the new content',
+      async () => (await b1.exec(['sh', '-c', `${read} | grep -c new`])).stdout.trim() === '20',
+      { deadlineMs: stallMs },
+    );
   });
 
   test('a third node joins: an application uses its private files before they are copied', async () => {
