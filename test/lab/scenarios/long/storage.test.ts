@@ -148,8 +148,13 @@ describe('common files over GlusterFS', () => {
   });
 
   test('every file gets three copies, and none is lost', async () => {
-    await waitForStatus([b1, b2, b3], allReady(3), settleMs);
+    // On a slow host, a writer that never pauses delays the copies by many minutes (roles/storage/README.md).
+    const enough = (await ledger.count()) + 500;
+    await eventually('files are written meanwhile', async () => (await ledger.count()) > enough, {
+      deadlineMs: settleMs,
+    });
     const written = await ledger.stop();
+    await waitForStatus([b1, b2, b3], allReady(3), settleMs);
     expect(written.names.length).toBeGreaterThan(100);
     for (const machine of [b1, b2, b3]) expect(await ledger.missing(machine, shared)).toEqual([]);
     // Two of three copies are a majority. Writes fail until the second copy is connected, and the writer gets an
