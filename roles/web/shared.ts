@@ -6,7 +6,7 @@ import type { Observed, Question } from '../model/observed.ts';
 import { paths } from '../model/paths.ts';
 import type { FileSpec, Step } from '../model/step.ts';
 import { filesPath } from '../model/storage.ts';
-import { carriersOf, isReachable, selfOf, type View } from '../model/view.ts';
+import { carriersOf, isReachable, type NodeView, selfOf, type View } from '../model/view.ts';
 import { sharedClient, sharedFiles } from './shared-client.ts';
 import { makePoint, secureMount, sharedCommand, showFolder } from './shared-commands.ts';
 import { externalPackages, hasMounted, planExternal, wantedExternal } from './shared-external.ts';
@@ -118,12 +118,16 @@ function folder(): Step[] {
 /**
  * Why the web server gets no requests yet: its common files have not answered. Undefined once they have answered: if
  * the mount stops answering later, uploads fail, but pages are still served. Also undefined if no other node can
- * serve pages.
+ * serve pages. A node that got requests only for this reason loses them when a node with the files is ready again.
  */
 export function sharedTrouble(view: View, observed: Observed): Health | undefined {
-  if (view.storage === undefined || wasReady(view) || !othersServe(view)) return undefined;
+  if (view.storage === undefined) return undefined;
   const seen = mountSeen(observed.answers['shared']);
-  if (seen.state === 'answers') return undefined;
+  const others = otherServers(view);
+  if (seen.state === 'answers' || others.length === 0) return undefined;
+  const neverMounted =
+    seen.state === 'absent' && usesVolume(view) && observed.loaded[sharedClient.unit] === undefined;
+  if (wasReady(view) && !(neverMounted && others.some(hasFiles))) return undefined;
   return { state: 'starting', reason: `the common files ${wordsFor[seen.state]}` };
 }
 
@@ -138,8 +142,12 @@ function wasReady(view: View): boolean {
   return selfOf(view).facts?.health.web?.state === 'ready';
 }
 
-function othersServe(view: View): boolean {
-  return carriersOf(view, 'web').some(
+function hasFiles({ facts }: NodeView): boolean {
+  return (facts?.details?.web?.['shared'] ?? 'silent') !== 'silent';
+}
+
+function otherServers(view: View): readonly NodeView[] {
+  return carriersOf(view, 'web').filter(
     (node) => node.record.id !== view.self && isReachable(node) && node.facts?.health.web?.state === 'ready',
   );
 }

@@ -238,6 +238,26 @@ describe('the health of a web server with common files', () => {
       reason: /do not answer: uploads fail/,
     },
     {
+      what: 'never mounted, and no other node has them',
+      seen: before,
+      shared: nothing,
+      state: 'ready',
+      reason: /uploads fail/,
+    },
+    {
+      what: 'never mounted, and a node that has them is ready again',
+      seen: {
+        ...before,
+        nodes: before.nodes.with(
+          0,
+          nodeOf({ ordinal: 1, health: { web: ready }, details: { web: { shared: 'local' } } }),
+        ),
+      },
+      shared: nothing,
+      state: 'starting',
+      reason: /not mounted yet/,
+    },
+    {
       what: 'stopped answering later',
       seen: before,
       shared: mounted(mountStatus.hangs),
