@@ -43,6 +43,13 @@ export function holdersOf({ driver, keeper, bricks }: StorageDecision): readonly
  */
 export const copies = 3;
 
+/**
+ * One copy becomes two, and three only when the second is complete. Two empty bricks would be a majority: a client that
+ * reaches only them could write, and GlusterFS would copy their state over the real files. With two bricks, every access
+ * needs the first one (`afr_has_quorum` in GlusterFS 10.3).
+ */
+export const interimCopies = 2;
+
 /** The risk that `muster status` reports while a copy lacks changes. No storage node may be stopped meanwhile. */
 export const healingRisk = 'copies-behind';
 

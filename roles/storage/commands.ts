@@ -233,15 +233,16 @@ export const unmarkChange = (): CommandStep =>
     changeMarkPath,
   );
 
-export const addCopies = (added: readonly NodeId[]): CommandStep =>
+/** `count`: the number of copies with the new one. */
+export const addCopy = (added: NodeId, count: number): CommandStep =>
   volume(
-    'copies-added',
-    'store three copies of every file',
+    'copy-added',
+    `add copy ${String(count)} of ${String(copies)} of every file`,
     'three storage nodes are available',
     'add-brick',
     'replica',
-    String(copies),
-    ...added.map(brickOf),
+    String(count),
+    brickOf(added),
     'force',
   );
 

@@ -1,6 +1,6 @@
 import type { Details, Health } from '../model/facts.ts';
 import { servicesHealth } from '../model/service-health.ts';
-import { filesPath, type StorageView } from '../model/storage.ts';
+import { filesPath, interimCopies, type StorageView } from '../model/storage.ts';
 import type { RoleInput } from '../role.ts';
 import { markFile } from './files.ts';
 import { nfsServes, servesNfs } from './nfs.ts';
@@ -42,11 +42,7 @@ function volumeHealth({ view, observed }: RoleInput<StorageSettings>, { bricks }
   const volume = ownVolume(observed);
   const holds = volume !== 'absent' && volume !== 'unknown' && volume.bricks.includes(view.self);
   if (volume === 'unknown') return { state: 'failing', reason: 'GlusterFS does not report its volume' };
-  if (!holds) {
-    return bricks.includes(view.self)
-      ? starting('the volume does not include this node yet')
-      : ready('stores no files now, and is available for a copy');
-  }
+  if (!holds) return withoutBrick(volume, bricks.includes(view.self));
   if (!volume.started) return starting('the volume is being started');
   if (hasUnfinishedChange(observed)) return starting('a change of the volume is not finished yet');
   if (!brickRuns(observed)) return { state: 'failing', reason: 'the brick on this node does not run' };
@@ -54,9 +50,21 @@ function volumeHealth({ view, observed }: RoleInput<StorageSettings>, { bricks }
     const left = `files left: about ${aboutMissing(observed)}`;
     return starting(`other copies lack changes (${left}); GlusterFS copies them while their nodes are up`);
   }
+  if (volume.bricks.length === interimCopies) {
+    const isFirst = volume.bricks[0] === view.self;
+    return isFirst ? starting('the third copy is not added yet') : ready('gets the second copy of the files');
+  }
   return ready(
     volume.bricks.length === 1 ? 'stores the only copy of the files' : 'its copy of the files is complete',
   );
+}
+
+/** The second copy can take hours. The node with the first one reports this, so that a joining node need not wait. */
+function withoutBrick(volume: Volume | 'absent', isChosen: boolean): Health {
+  if (!isChosen) return ready('stores no files now, and is available for a copy');
+  return volume !== 'absent' && volume.bricks.length === interimCopies
+    ? ready('gets a copy of the files when the second one is complete')
+    : starting('the volume does not include this node yet');
 }
 
 function starting(reason: string): Health {

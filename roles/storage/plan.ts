@@ -10,8 +10,8 @@ import { mountSeen } from '../model/mount.ts';
 import type { Observed } from '../model/observed.ts';
 import { paths } from '../model/paths.ts';
 import type { Step } from '../model/step.ts';
-import { copies, groupOf, type StorageView } from '../model/storage.ts';
-import { type NodeView, selfOf, type View } from '../model/view.ts';
+import { copies, groupOf, interimCopies, type StorageView } from '../model/storage.ts';
+import { selfOf, type View } from '../model/view.ts';
 import type { RoleInput } from '../role.ts';
 import * as commands from './commands.ts';
 import { configOf, markFile } from './files.ts';
@@ -37,7 +37,7 @@ import { glusterd } from './service.ts';
 import type { StorageSettings } from './settings.ts';
 import { dropNfsOption, dropSentVolume, sendVolume, takeVolume } from './two-versions.ts';
 import { rowOf } from './volume.ts';
-import { volumeSteps } from './volume-steps.ts';
+import { areComplete, volumeSteps } from './volume-steps.ts';
 
 /**
  * The folder or glusterd comes first. Then the one node that keeps the volume plans the steps for the whole volume.
@@ -97,13 +97,7 @@ function healByName(view: View, observed: Observed): Step[] {
   if (!managesVolume(view) || volume === 'unknown' || volume === 'absent') return [];
   const { bricks, options } = volume;
   const isOn = options['cluster.granular-entry-heal'] !== undefined;
-  const row = rowOf(bricks);
-  const isComplete = ({ verdict, facts }: NodeView): boolean => {
-    const said = facts?.details?.storage;
-    return verdict === 'alive' && said?.['row'] === row && said['backlog'] === 'none';
-  };
-  const holders = view.nodes.filter(({ record }) => bricks.includes(record.id));
-  const isPossible = bricks.length >= copies && holders.length === bricks.length && holders.every(isComplete);
+  const isPossible = bricks.length >= copies && areComplete(view, bricks);
   return isOn || !isPossible ? [] : [commands.healByName()];
 }
 
@@ -175,7 +169,7 @@ function keepBrick(view: View, observed: Observed): Step[] {
   const runs = brickRuns(observed);
   const isSearched = runs && observed.files[searchedPath] !== undefined;
   return [
-    ...(isSearched || volume.bricks.length < copies ? [] : commands.removeUnfinished()),
+    ...(isSearched || volume.bricks.length === 1 ? [] : commands.removeUnfinished()),
     ...(runs ? [] : [commands.start('the brick on this node does not run')]),
   ];
 }
@@ -188,11 +182,12 @@ function catchUp(view: View, { bricks }: StorageView, observed: Observed): Step[
   const volume = ownVolume(observed);
   if (volume === 'unknown' || volume === 'absent' || volume.bricks.includes(view.self)) return [];
   const others = view.nodes.filter(({ record }) => bricks.includes(record.id) && record.id !== view.self);
-  const wanted = rowOf(bricks);
-  const missed =
-    bricks.includes(view.self) &&
-    others.length > 0 &&
-    others.every(({ facts }) => facts?.details?.storage?.['row'] === wanted);
+  const missed = [bricks, bricks.slice(0, interimCopies)].some(
+    (row) =>
+      row.includes(view.self) &&
+      others.length > 0 &&
+      others.every(({ facts }) => facts?.details?.storage?.['row'] === rowOf(row)),
+  );
   return missed ? [restartGlusterd(view, 'it missed a change that the other nodes have')] : [];
 }
 

@@ -1,12 +1,12 @@
 import { type NodeId, nodeHostname } from '../model/node.ts';
 import type { Observed } from '../model/observed.ts';
 import type { Step } from '../model/step.ts';
-import { copies, type StorageView } from '../model/storage.ts';
+import { copies, interimCopies, type StorageView } from '../model/storage.ts';
 import type { View } from '../model/view.ts';
 import * as commands from './commands.ts';
-import { contentSeen, ownVolume } from './observed.ts';
+import { backlogSeen, contentSeen, ownVolume } from './observed.ts';
 import { awaitsVolume } from './two-versions.ts';
-import { poolSeen, type Volume, volumeOptions } from './volume.ts';
+import { poolSeen, rowOf, type Volume, volumeOptions } from './volume.ts';
 
 /**
  * The steps from the present volume to the decided one. Each step may be interrupted. The next plan then starts from
@@ -37,14 +37,29 @@ function change(view: View, observed: Observed, { bricks: now }: Volume, wanted:
   if (now.includes('') || added.length === 0 || !areConnected(view, observed, added)) return [];
   if (awaitsVolume(view, added) || areOccupied(view, added)) return [];
   const keepsOrder = now.every((id, index) => wanted[index] === id);
-  if (now.length === 1 && wanted.length === copies && keepsOrder) return [commands.addCopies(added)];
-  if (keepsOrder && added.length % copies === 0 && now.length % copies === 0) {
-    return [commands.addSpace(added), commands.rebalance()];
-  }
-  if (now.length !== wanted.length || now.length % copies !== 0) return [];
+  if (keepsOrder) return wanted.length % copies === 0 ? grow(view, observed, now, added) : [];
+  if (now.length !== interimCopies && (now.length !== wanted.length || now.length % copies !== 0)) return [];
   return now.flatMap((id, index) => {
     const successor = wanted[index];
     return successor === undefined || successor === id ? [] : [commands.replace(view, id, successor)];
+  });
+}
+
+/** Adds the next copy (see `interimCopies`), or space to a volume that has all its copies. */
+function grow(view: View, observed: Observed, now: readonly NodeId[], added: readonly NodeId[]): Step[] {
+  if (now.length % copies === 0) return [commands.addSpace(added), commands.rebalance()];
+  const isComplete = now.length === interimCopies && backlogSeen(observed) === 0 && areComplete(view, now);
+  return now.length === 1 || isComplete
+    ? added.slice(0, 1).map((id) => commands.addCopy(id, now.length + 1))
+    : [];
+}
+
+/** Whether the nodes of these bricks are up, know this volume, and report that no copy lacks a change. */
+export function areComplete({ nodes }: View, bricks: readonly NodeId[]): boolean {
+  return bricks.every((id) => {
+    const node = nodes.find(({ record }) => record.id === id);
+    const said = node?.facts?.details?.storage;
+    return node?.verdict === 'alive' && said?.['row'] === rowOf(bricks) && said['backlog'] === 'none';
   });
 }
 

@@ -1,7 +1,8 @@
 import { fingerprint } from '../model/fingerprint.ts';
 import type { NodeId } from '../model/node.ts';
 import type { Answer } from '../model/observed.ts';
-import { filesPath } from '../model/storage.ts';
+import { filesPath, interimCopies, type StorageDecision } from '../model/storage.ts';
+import type { View } from '../model/view.ts';
 
 /** The volume as this node's glusterd knows it. */
 export interface Volume {
@@ -49,6 +50,12 @@ export function versionIn(text: string | undefined): number {
 /** The name of a list of bricks in `facts.details`. It is short, and equal lists have equal names. */
 export function rowOf(bricks: readonly NodeId[]): string {
   return bricks.length === 0 ? '' : fingerprint(bricks);
+}
+
+/** Whether the keeper reports that the volume has only the first two of its three bricks. */
+export function isHalfway({ nodes }: View, { bricks, keeper }: StorageDecision): boolean {
+  const said = nodes.find(({ record }) => record.id === keeper)?.facts?.details?.storage;
+  return bricks.length > interimCopies && said?.['row'] === rowOf(bricks.slice(0, interimCopies));
 }
 
 /** Reads the names in the pool from `gluster pool list`: all of them, and those that are connected. */

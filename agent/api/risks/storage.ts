@@ -8,7 +8,7 @@ import { isReachable, type NodeView, nameOf, type View } from '../../../roles/mo
 import { howToProvide, missingOn, whyNoVolume } from '../../../roles/model/volume-needs.ts';
 import { withoutNfs } from '../../../roles/storage/nfs.ts';
 import { storageSettingsOf } from '../../../roles/storage/settings.ts';
-import { rowOf } from '../../../roles/storage/volume.ts';
+import { isHalfway, rowOf } from '../../../roles/storage/volume.ts';
 
 /** Returns the risks for the common files, worst first. */
 export function storageRisks(view: View): Risk[] {
@@ -85,6 +85,7 @@ function missingCopies(view: View, storage: StorageView): Risk[] {
       },
     ];
   }
+  if (isHalfway(view, storage)) return [downHalfway(view, holders, gone)];
   const rows = Map.groupBy(gone, (id) => Math.floor(holders.indexOf(id) / copies));
   if ([...rows.values()].some(({ length }) => length > 1)) {
     const sentence = `Most copies of the common files are down (${names}): pages work, but uploaded files are not available.`;
@@ -105,6 +106,22 @@ function missingCopies(view: View, storage: StorageView): Risk[] {
       next: 'switch the node on, or join another machine, which takes over its copies',
     },
   ];
+}
+
+/** Until the third copy is added, the files need the first node, and only this one. */
+function downHalfway(view: View, [first = '']: readonly NodeId[], gone: readonly NodeId[]): Risk {
+  const name = nameOf(view, first);
+  if (gone.includes(first)) {
+    const sentence = `${name} went down before the common files had three copies: pages work, but uploaded files are not available.`;
+    return {
+      code: 'files-away',
+      sentence,
+      next: `switch ${name} on, or start another machine with its disk`,
+    };
+  }
+  const names = gone.map((id) => nameOf(view, id)).join(', ');
+  const sentence = `New copies of the common files wait for ${names}: the files stay available while ${name} is up.`;
+  return { code: 'copies-away', sentence, next: `switch ${names} on, or join another machine` };
 }
 
 function isDown(node: NodeView | undefined): boolean {
@@ -155,9 +172,13 @@ function oneCopy(view: View, storage: StorageView): Risk[] {
 /** Each node says how many files the other copies miss. A file that misses on several of them is counted once. */
 function incomplete(storage: StorageView, holders: readonly (NodeView | undefined)[]): Risk[] {
   const next = 'wait, and stop no storage node meanwhile';
-  if (holders.length >= copies && holders.some((node) => hasFormerVolume(storage, node)))
-    return [{ code: healingRisk, sentence: 'New copies of the common files are being set up.', next }];
   const behind = holders.filter((node) => node?.facts?.details?.storage?.['backlog'] === 'some');
+  if (
+    behind.length === 0 &&
+    holders.length >= copies &&
+    holders.some((node) => hasFormerVolume(storage, node))
+  )
+    return [{ code: healingRisk, sentence: 'New copies of the common files are being set up.', next }];
   if (behind.length === 0) return [];
   const files = Math.max(1, ...behind.map((node) => Number(node?.facts?.details?.storage?.['missing'] ?? 1)));
   const sentence = `Some copies of the common files lack changes from ${namesOf(behind)}; GlusterFS is copying them (files left: about ${String(files)}).`;

@@ -3,8 +3,9 @@ import { filesPath } from '../../../../roles/model/storage.ts';
 import { glusterdFolder, writtenPath } from '../../../../roles/storage/observed.ts';
 import { writtenBricks } from '../../../../roles/storage/volume.ts';
 import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
-import { eventually, openLab } from '../../harness/index.ts';
-import { clusterOf, joinAll } from '../../harness/join.ts';
+import { eventsOf } from '../../harness/cluster.ts';
+import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
+import { clusterOf, joinAll, lineFor, runLine, tokenOn } from '../../harness/join.ts';
 import { waitForCopies } from '../../harness/missing.ts';
 import { muster } from '../../harness/operator.ts';
 
@@ -21,12 +22,7 @@ const hook = `#!/bin/sh\ntouch ${heldPath}\nwhile [ -e ${hookPath} ]; do sleep 0
 test('the first machine loses power while one copy of the files becomes three, and the cluster heals', async () => {
   await using lab = await openLab({ machines: 3 });
   const [b1, b2, b3] = [lab.machine('b1'), lab.machine('b2'), lab.machine('b3')];
-  await clusterOf(lab, 1);
-  await muster(b1, 'settings', 'set', '--yes', 'storage.nodes=1');
-  await joinAll(b1, [b2, b3]);
-  await waitForStatus(lab.machines, allHealthy(3), settleMs);
-  await b1.exec(['install', '-d', '-o', 'www-data', uploads]);
-  await b1.exec(['cp', '/etc/hostname', uploads]);
+  await withOneCopy(lab);
 
   for (const machine of [b2, b3]) {
     await machine.writeFile(hookPath, hook);
@@ -45,12 +41,69 @@ test('the first machine loses power while one copy of the files becomes three, a
   }
 
   // As if GlusterFS had copied a file that was changed afterwards.
-  await b3.writeFile(`${filesPath}/uploads/hostname`, 'out of date');
+  await b2.writeFile(`${filesPath}/uploads/hostname`, 'out of date');
   await b1.start();
   await waitForCopies(b1, settleMs);
   await waitForStatus(lab.machines, allHealthy(3), settleMs);
   for (const machine of lab.machines) {
     expect(await machine.readFile(`${filesPath}/uploads/hostname`)).toContain(b1.name);
   }
-  expect((await b3.exec(['grep', '-rl', 'out of date', '/srv/muster'])).stdout).toContain('/former-');
+  expect((await b2.exec(['grep', '-rl', 'out of date', '/srv/muster'])).stdout).toContain('/former-');
 });
+
+test('empty copies accept no write without the first one, and a lost one is replaced', async () => {
+  await using lab = await openLab({ machines: 4 });
+  const [b1, b2, b3, b4] = [lab.machine('b1'), lab.machine('b2'), lab.machine('b3'), lab.machine('b4')];
+  await withOneCopy(lab);
+  // With many files, the new bricks stay incomplete for hours.
+  const allowCopying = await refuseBricks(b1, 'output');
+  await muster(b1, 'settings', 'set', '--yes', 'storage.nodes=3');
+  const added = async (): Promise<boolean> =>
+    (await eventsOf(b1)).some(({ id }) => id === 'storage.copy-added');
+  await eventually('a brick is added', added, { deadlineMs: settleMs });
+  const write = (): Promise<unknown> =>
+    eventually('b3 writes', () => b3.exec(['touch', `${uploads}/new`]), { deadlineMs: settleMs });
+  await write();
+
+  const allowClients = await refuseBricks(b1, 'input');
+  const script = `for i in 1 2 3 4 5; do touch ${uploads}/../alone && echo written; sleep 1; done; true`;
+  expect((await b3.exec(['sh', '-c', script])).stdout).toBe('');
+  await allowClients();
+
+  const { lines } = await tokenOn(b1);
+  await b2.kill();
+  await write();
+  await allowCopying();
+  await waitForStatus([b1, b3], (nodes) => nodes.some(({ verdict }) => verdict === 'dead'), settleMs);
+  const joined = await runLine(b4, `${await lineFor(b4, lines)} --replaces b2`);
+  expect(joined.exitCode, joined.stdout + joined.stderr).toBe(0);
+  await waitForCopies(b1, settleMs);
+  for (const machine of [b1, b3, b4]) {
+    expect(await machine.readFile(`${filesPath}/uploads/hostname`)).toContain(b1.name);
+    expect((await machine.exec(['stat', '--format=%U', `${filesPath}/uploads`])).stdout).toContain(
+      'www-data',
+    );
+  }
+});
+
+/** A cluster of three nodes with one upload, which only b1 stores. */
+async function withOneCopy(lab: Lab): Promise<void> {
+  const [b1, b2, b3] = [lab.machine('b1'), lab.machine('b2'), lab.machine('b3')];
+  await clusterOf(lab, 1);
+  await muster(b1, 'settings', 'set', '--yes', 'storage.nodes=1');
+  await joinAll(b1, [b2, b3]);
+  await waitForStatus([b1, b2, b3], allHealthy(3), settleMs);
+  await b1.exec(['install', '-d', '-o', 'www-data', uploads]);
+  await b1.exec(['cp', '/etc/hostname', uploads]);
+}
+
+/** Refuses connections from (`input`) or to (`output`) other machines at the ports of the bricks. Returns what ends this. */
+async function refuseBricks(machine: LabMachine, way: 'input' | 'output'): Promise<() => Promise<unknown>> {
+  const rule = `${way === 'input' ? 'iifname' : 'oifname'} != lo tcp dport 49152-49154 reject with tcp reset`;
+  const table = `table inet no_${way}`;
+  await machine.exec([
+    'nft',
+    `add ${table} { chain bricks { type filter hook ${way} priority 0; ${rule}; }; }`,
+  ]);
+  return () => machine.exec(['nft', `delete ${table}`]);
+}

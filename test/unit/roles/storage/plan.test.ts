@@ -129,10 +129,10 @@ describe('the plan of a storage node', () => {
       steps: [`gluster peer detach ${b3}.muster force`],
     },
     {
-      what: 'one copy becomes three',
+      what: 'one copy becomes two first',
       view: seenBy(1, three),
       observed: marked(running(seenBy(1, three), { volume: info([b1]) })),
-      steps: [`gluster volume add-brick muster replica 3 ${brickOf(b2)} ${brickOf(b3)} force`],
+      steps: [`gluster volume add-brick muster replica 2 ${brickOf(b2)} force`],
     },
     {
       what: 'copies are not added before both new nodes are connected',

@@ -68,7 +68,7 @@ it.each([
 );
 
 it.each([
-  { part: 'free', steps: ['copies-added'] },
+  { part: 'free', steps: ['copy-added'] },
   { part: 'occupied', steps: [] },
 ])('the keeper adds only a folder without files: $part', ({ part, steps }) => {
   const view = seenBy(1, volumeOn(1, 2, 3), [node(1, before), node(2, before), node(3, { ...before, part })]);

@@ -1,0 +1,81 @@
+import { describe, expect, it } from 'vitest';
+import { storageRisks } from '../../../../agent/api/risks/storage.ts';
+import { bricksAfter } from '../../../../coordinator/decide/storage-bricks.ts';
+import { brickOf } from '../../../../roles/model/storage.ts';
+import type { NodeView } from '../../../../roles/model/view.ts';
+import { rowOf } from '../../../../roles/storage/volume.ts';
+import {
+  b1,
+  b2,
+  b3,
+  done,
+  held,
+  ids,
+  info,
+  marked,
+  node,
+  plan,
+  pool,
+  running,
+  seenBy,
+  volumeOn,
+} from '../../../support/storage-sketches.ts';
+
+const three = volumeOn(1, 2, 3);
+const [b4 = ''] = ids(4);
+const two = { ...held, row: rowOf([b1, b2]), backlog: 'none' };
+const nodes = [node(1, two), node(2, two), node(3, { ...two, part: 'free' })];
+const volume = info([b1, b2]);
+
+const without = (lost: string, verdict: NodeView['verdict'] = 'dead'): NodeView[] =>
+  nodes.map((one) => (one.record.id === lost ? { ...one, verdict } : one));
+
+describe('a volume with two of its three bricks', () => {
+  it.each([
+    {
+      when: 'the second is complete',
+      seen: nodes,
+      steps: [`gluster volume add-brick muster replica 3 ${brickOf(b3)} force`],
+    },
+    { when: 'the second lacks files', seen: nodes.with(0, node(1, { ...two, backlog: 'some' })), steps: [] },
+    {
+      when: 'a report is older than the second',
+      seen: nodes.with(0, node(1, { ...two, row: rowOf([b1]) })),
+      steps: [],
+    },
+    { when: 'the second is down', seen: without(b2), steps: [] },
+  ])('gets the third or not: $when', ({ seen, steps }) => {
+    const view = seenBy(1, three, seen);
+    expect(done(plan(view, marked(running(view, { volume }))))).toEqual(steps);
+  });
+
+  it.each([
+    { when: 'all are up', seen: nodes, bricks: [b1, b2, b3] },
+    { when: 'the second is dead', seen: without(b2), bricks: [b1, b4, b3] },
+    { when: 'the third is dead', seen: without(b3), bricks: [b1, b2, b4] },
+    { when: 'the first is dead', seen: without(b1), bricks: [b1, b2, b3] },
+    { when: 'the first was removed', seen: without(b1, 'left'), bricks: [b4, b2, b3] },
+  ])('uses a free node or not: $when', ({ seen, bricks }) => {
+    expect(bricksAfter(seenBy(1, three, [...seen, node(4)]), three, () => false).nodes).toEqual(bricks);
+  });
+
+  it('moves the second copy before it gets the third', () => {
+    const view = seenBy(1, volumeOn(1, 4, 3), [...without(b2), node(4)]);
+    expect(done(plan(view, marked(running(view, { volume, pool: pool(b3, b4) }))))).toEqual([
+      `gluster volume replace-brick muster ${brickOf(b2)} ${brickOf(b4)} commit force`,
+    ]);
+  });
+
+  it('restarts the GlusterFS that missed its second brick', () => {
+    const view = seenBy(2, three, nodes);
+    expect(plan(view, running(view, { volume: info([b1]) }))).toMatchObject([{ id: 'glusterd-restarted' }]);
+  });
+
+  it.each([
+    { lost: b1, says: 'uploaded files are not available' },
+    { lost: b2, says: 'stay available while b1 is up' },
+  ])('reports a lost node: $says', ({ lost, says }) => {
+    const risks = storageRisks(seenBy(3, three, without(lost)));
+    expect(risks.map(({ sentence }) => sentence).join()).toContain(says);
+  });
+});
