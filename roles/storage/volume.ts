@@ -83,7 +83,7 @@ export function poolSeen(answer: Answer | undefined): {
  * every minute, not every ten. When files move to new space, applications come first (`rebal-throttle`).
  *
  * The kernel of each client checks the permissions. The bricks must not check them again (`features.acl`): a new copy of a
- * file belongs to root until its content is complete. Two new bricks would refuse the application its own files meanwhile.
+ * file belongs to root until its content is complete. A new brick would refuse the application its own files meanwhile.
  * For the same reason, clients must not reuse cached owners (`md-cache-timeout`): that cache accepts them from every brick,
  * also from an incomplete one (`mdc_invalidate` in md-cache.c, 10.3). The kernel still keeps them for a second.
  *

@@ -19,7 +19,7 @@ export interface Ledger {
   missing(machine: LabMachine, root: string): Promise<readonly string[]>;
 }
 
-/** At most a hundred files a second. Uploads are slower, and a busy host has other work. */
+/** Its arguments are the name of the writer, the folder, and the pause in seconds. */
 const program = `
 cd /tmp && rm -f $1.stop $1.done $1.refused && touch $1.done $1.refused
 i=0
@@ -27,21 +27,21 @@ while [ ! -e $1.stop ]; do
   i=$((i+1))
   if (echo "$1-$i" > "$2/$1-$i") 2>/tmp/$1.error; then echo "$1-$i" >> $1.done
   else echo "$1-$i $(cat /tmp/$1.error)" >> $1.refused; fi
-  sleep 0.01
+  sleep $3
 done
 `;
 
 let writers = 0;
 
 /** Starts a writer on a machine. PHP's user must be allowed to write to the folder. */
-export async function startWriting(on: LabMachine, folder: string): Promise<Ledger> {
+export async function startWriting(on: LabMachine, folder: string, mostPerSecond = 100): Promise<Ledger> {
   writers += 1;
   const name = `w${writers}`;
   const script = `/tmp/${name}.sh`;
   await on.writeFile(script, program);
   await on.exec(['chmod', '0644', script]);
   const unit = ['systemd-run', '--quiet', `--unit=${name}`, '--property=User=www-data'];
-  await on.exec([...unit, '/bin/sh', script, name, folder]);
+  await on.exec([...unit, '/bin/sh', script, name, folder, String(1 / mostPerSecond)]);
   const lines = async (kind: string): Promise<string[]> => {
     const text = await on.readFile(`/tmp/${name}.${kind}`);
     return text.split('\n').filter((line) => line !== '');

@@ -21,12 +21,8 @@ const allReady =
     nodes.length === count &&
     nodes.every(({ verdict, roles }) => verdict === 'alive' && roles.every(({ state }) => state === 'ready'));
 
-/** Writes may fail for some seconds of several minutes. */
-const refusedAtMostOneIn = 10;
-
-/** The number of writes that failed because a folder seemed to have another owner. */
-const denials = ({ refused }: { readonly refused: readonly string[] }): number =>
-  refused.filter((line) => line.includes('Permission denied')).length;
+/** On a slow host, many more would delay new copies by minutes (roles/storage/README.md). */
+const filesPerSecond = 4;
 
 const risksOn = async (machine: LabMachine): Promise<readonly string[]> =>
   (await statusOf(machine)).risks.map(({ code }) => code);
@@ -86,13 +82,17 @@ describe('common files over GlusterFS', () => {
   });
 
   test('a second node joins while files are written, and both see all files', async () => {
-    ledger = await startWriting(b1, `${shared}/uploads`);
+    const writing = await startWriting(b1, `${shared}/uploads`);
     await join(b2, await tokenOn(b1));
     await waitForStatus([b1, b2], allReady(2), settleMs);
     expect(await risksOn(b1)).toContain('one-copy');
     expect(await b2.readFile(`${shared}/uploads/first`)).toBe('first\n');
     await b2.exec(['sh', '-c', `echo second > ${shared}/second`]);
     expect(await b1.readFile(`${shared}/second`)).toBe('second\n');
+    const { names, refused } = await writing.stop();
+    expect(refused).toEqual([]);
+    for (const machine of [b1, b2]) expect(await writing.missing(machine, shared)).toEqual([]);
+    await b1.exec(['env', `--chdir=${shared}/uploads`, 'rm', ...names]);
   });
 
   test('a node that keeps reading files sees new content of the same size', async () => {
@@ -120,8 +120,9 @@ describe('common files over GlusterFS', () => {
   test('a third node joins: an application uses its private files before they are copied', async () => {
     const fill = 'umask 077; mkdir -p a/b/c; for i in $(seq 100); do echo x | tee a/$i a/b/$i a/b/c/$i; done';
     await b1.exec(inUploads('www-data', fill));
+    ledger = await startWriting(b1, `${shared}/uploads`, filesPerSecond);
     // The bricks tell a client only about the changes of other clients.
-    const other = await startWriting(b2, `${shared}/uploads`);
+    const other = await startWriting(b2, `${shared}/uploads`, filesPerSecond);
     let wasCalledSafe = false;
     await join(b3, await tokenOn(b1));
     await eventually(
@@ -143,28 +144,18 @@ describe('common files over GlusterFS', () => {
     } finally {
       await setHealing(b1, 'enable');
     }
-    expect(denials(await other.stop())).toBe(0);
+    expect((await other.stop()).refused).toEqual([]);
     expect(wasCalledSafe).toBe(false);
   });
 
   test('every file gets three copies, and none is lost', async () => {
-    // On a slow host, a writer that never pauses delays the copies by many minutes (roles/storage/README.md).
-    const enough = (await ledger.count()) + 500;
-    await eventually('files are written meanwhile', async () => (await ledger.count()) > enough, {
-      deadlineMs: settleMs,
-    });
-    const written = await ledger.stop();
     await waitForStatus([b1, b2, b3], allReady(3), settleMs);
-    expect(written.names.length).toBeGreaterThan(100);
+    const written = await ledger.stop();
+    expect(written.names.length).toBeGreaterThan(0);
     for (const machine of [b1, b2, b3]) expect(await ledger.missing(machine, shared)).toEqual([]);
-    // Two of three copies are a majority. Writes fail until the second copy is connected, and the writer gets an
-    // error.
-    const [done, refused] = [written.names.length, written.refused.length];
-    process.stderr.write(
-      `storage: ${done} files written, ${refused} writes failed while one copy became three\n`,
-    );
-    expect(denials(written)).toBe(0);
-    expect(refused).toBeLessThan(done / refusedAtMostOneIn);
+    expect(await b3.readFile('/srv/muster/files/uploads/first')).toBe('first\n');
+    process.stderr.write(`storage: ${written.names.length} files written while one copy became three\n`);
+    expect(written.refused).toEqual([]);
     expect(await risksOn(b1)).not.toContain('one-copy');
   });
 
