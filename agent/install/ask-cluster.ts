@@ -24,9 +24,9 @@ export type AskCluster = (token: Token, path: string, body: unknown) => Promise<
 const connectTimeoutMs = 15_000;
 /**
  * An admission needs a signature and one or two writes. In the worst case, an election of the leader happens in
- * between.
+ * between. An overloaded node has taken more than 20 s. It admits the machine even if that has stopped waiting.
  */
-const answerTimeoutMs = 20_000;
+const answerTimeoutMs = 60_000;
 
 /**
  * Asks over TLS. The server must have the key that the token names; nothing is sent before this is checked. Throws
