@@ -1,4 +1,5 @@
 import type { Details, Health } from '../model/facts.ts';
+import type { Observed } from '../model/observed.ts';
 import { servicesHealth } from '../model/service-health.ts';
 import { filesPath, interimCopies, type StorageView } from '../model/storage.ts';
 import type { RoleInput } from '../role.ts';
@@ -8,6 +9,7 @@ import {
   aboutMissing,
   backlogSeen,
   brickRuns,
+  comparedPath,
   contentSeen,
   diskSeen,
   hasFiles,
@@ -114,6 +116,13 @@ export function details(input: RoleInput<StorageSettings>): Details {
             : { backlog: 'none' }),
         }),
     ...(volume !== 'absent' && mayBeMounted(input, volume) ? { volume: 'started' } : {}),
-    ...(observed.files[markFile.path] === undefined ? {} : { adopted: 'yes' }),
+    ...marksOf(observed),
+  };
+}
+
+function marksOf({ files }: Observed): Details {
+  return {
+    ...(files[markFile.path] === undefined ? {} : { adopted: 'yes' }),
+    ...(files[comparedPath] === undefined ? {} : { compared: 'yes' }),
   };
 }
