@@ -3,13 +3,13 @@ import { paths } from '../model/paths.ts';
 import type { CommandStep } from '../model/step.ts';
 import { brickOf, copies, filesPath, volumeName } from '../model/storage.ts';
 import { nameOf, type View } from '../model/view.ts';
-import { changeMarkPath, glusterdFolder, ownBrick, searchedPath } from './observed.ts';
+import { adoptPath, changeMarkPath, glusterdFolder, ownBrick, searchedPath } from './observed.ts';
 
 /** A command for the whole volume waits for every node of the pool. gluster itself gives up after two minutes. */
 const volumeTimeoutMs = 130_000;
 export const shortTimeoutMs = 20_000;
 /** A search through a million files takes a quarter of an hour on a slow disk. */
-export const searchTimeoutMs = 3_600_000;
+const searchTimeoutMs = 3_600_000;
 
 /** A step that runs a program. `does` and `why` are for people. */
 export const command = (
@@ -283,4 +283,54 @@ export const replace = (view: View, gone: NodeId, successor: NodeId): CommandSte
     brickOf(successor),
     'commit',
     'force',
+  );
+
+/**
+ * The volume learns about an older file when a program looks it up by name. These commands look up every file, so
+ * that copies of all files are made. With `-links 0`, `find` reads each file and prints none. It follows no link, and
+ * GlusterFS does not know the option `nosymfollow`.
+ */
+export function adopt(self: NodeId, mounted: boolean): readonly CommandStep[] {
+  const why = 'the volume must know every file that was in the folder before';
+  const source = `${nodeHostname(self)}:/${volumeName}`;
+  const mount = [
+    command(
+      'adoption-folder-created',
+      `create ${adoptPath}`,
+      why,
+      shortTimeoutMs,
+      'install',
+      '-d',
+      '-m',
+      '0700',
+      adoptPath,
+    ),
+    command(
+      'adoption-mounted',
+      `mount the volume at ${adoptPath}`,
+      why,
+      shortTimeoutMs,
+      'mount',
+      '-t',
+      'glusterfs',
+      '-o',
+      'nosuid,nodev',
+      source,
+      adoptPath,
+    ),
+  ];
+  return [
+    ...(mounted ? [] : mount),
+    command('files-adopted', 'look up every file', why, searchTimeoutMs, 'find', adoptPath, '-links', '0'),
+  ];
+}
+
+export const endAdoption = (): CommandStep =>
+  command(
+    'adoption-ended',
+    `unmount ${adoptPath}`,
+    'the volume knows every file now',
+    shortTimeoutMs,
+    'umount',
+    adoptPath,
   );

@@ -1,5 +1,4 @@
 import type { Details, Health } from '../model/facts.ts';
-import type { Observed } from '../model/observed.ts';
 import { servicesHealth } from '../model/service-health.ts';
 import { filesPath, interimCopies, type StorageView } from '../model/storage.ts';
 import type { RoleInput } from '../role.ts';
@@ -9,7 +8,6 @@ import {
   aboutMissing,
   backlogSeen,
   brickRuns,
-  comparedPath,
   contentSeen,
   diskSeen,
   hasFiles,
@@ -116,13 +114,6 @@ export function details(input: RoleInput<StorageSettings>): Details {
             : { backlog: 'none' }),
         }),
     ...(volume !== 'absent' && mayBeMounted(input, volume) ? { volume: 'started' } : {}),
-    ...marksOf(observed),
-  };
-}
-
-function marksOf({ files }: Observed): Details {
-  return {
-    ...(files[markFile.path] === undefined ? {} : { adopted: 'yes' }),
-    ...(files[comparedPath] === undefined ? {} : { compared: 'yes' }),
+    ...(observed.files[markFile.path] === undefined ? {} : { adopted: 'yes' }),
   };
 }

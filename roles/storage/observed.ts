@@ -59,9 +59,6 @@ export const adoptPath = `${paths.run}/adopt`;
 /** Exists when this brick was searched for unfinished files since the machine started. */
 export const searchedPath = `${paths.run}/files-searched`;
 
-/** Exists when the first node has looked up all its files in the second copy. */
-export const comparedPath = `${paths.run}/files-compared`;
-
 /** The changes that other copies still miss of a brick. Each is a file, beside one file that is always there. */
 const backlogPath = `${filesPath}/.glusterfs/indices/xattrop`;
 
@@ -140,7 +137,7 @@ export function wants(view: View, sentMark: string): Wants {
     packages: [...packages, ...(servesNfs(view) ? nfsPackages : [])],
     files: [...(gluster ? filesOf(view) : []), ...nfsFiles(view)]
       .map(({ path }) => path)
-      .concat(gluster ? [searchedPath, comparedPath, changeMarkPath, sentMark] : []),
+      .concat(gluster ? [searchedPath, changeMarkPath, sentMark] : []),
     texts: gluster ? [writtenPath, sentPath] : [],
     services: servicesOf(view),
     questions: { ...common, ...(gluster ? volume : {}), ...(gluster && managesVolume(view) ? pool : {}) },

@@ -6,15 +6,15 @@ import {
   ensureService,
   serviceFingerprint,
 } from '../model/ensure.ts';
+import { mountSeen } from '../model/mount.ts';
 import type { Observed } from '../model/observed.ts';
 import { paths } from '../model/paths.ts';
 import type { Step } from '../model/step.ts';
 import { copies, groupOf, interimCopies, type StorageView } from '../model/storage.ts';
 import { selfOf, type View } from '../model/view.ts';
 import type { RoleInput } from '../role.ts';
-import { adoption } from './adoption.ts';
 import * as commands from './commands.ts';
-import { configOf } from './files.ts';
+import { configOf, markFile } from './files.ts';
 import { endNfs, nfsServer, planNfs, usedByNfs } from './nfs.ts';
 import {
   brickRuns,
@@ -30,6 +30,7 @@ import {
   packages,
   savedBricks,
   searchedPath,
+  webServersUseVolume,
 } from './observed.ts';
 import { poolSteps } from './pool.ts';
 import { glusterd } from './service.ts';
@@ -266,4 +267,21 @@ function awaitsBrick({ self, nodes }: View, { bricks }: StorageView, observed: O
   return nodes
     .filter(({ record }) => bricks.includes(record.id))
     .every(({ verdict, facts }) => verdict === 'alive' && facts?.details?.storage?.['row'] === rowOf(saved));
+}
+
+/** For the node whose files were there before the volume, once no web server bypasses the volume. */
+function adoption(view: View, { bricks }: StorageView, observed: Observed): Step[] {
+  const volume = ownVolume(observed);
+  const seen = mountSeen(observed.answers['adopting']).state;
+  if (seen === 'unknown') return [];
+  const mounted = seen !== 'absent';
+  const marked = observed.files[markFile.path] !== undefined;
+  if (marked) return mounted ? [commands.endAdoption()] : [];
+  if (bricks[0] !== view.self || volume === 'unknown' || volume === 'absent' || !volume.started) return [];
+  if (!webServersUseVolume(view)) return [];
+  return [
+    ...commands.adopt(view.self, mounted),
+    ...ensureFiles(observed, [markFile]),
+    commands.endAdoption(),
+  ];
 }

@@ -41,14 +41,14 @@ test('the first machine loses power while one copy of the files becomes three, a
   }
 
   // As if GlusterFS had copied a file that was changed afterwards.
-  await b3.writeFile(`${filesPath}/uploads/hostname`, 'out of date');
+  await b2.writeFile(`${filesPath}/uploads/hostname`, 'out of date');
   await b1.start();
   await waitForCopies(b1, settleMs);
   await waitForStatus(lab.machines, allHealthy(3), settleMs);
   for (const machine of lab.machines) {
     expect(await machine.readFile(`${filesPath}/uploads/hostname`)).toContain(b1.name);
   }
-  expect((await b3.exec(['grep', '-rl', 'out of date', '/srv/muster'])).stdout).toContain('/former-');
+  expect((await b2.exec(['grep', '-rl', 'out of date', '/srv/muster'])).stdout).toContain('/former-');
 });
 
 test('empty copies accept no write without the first one, and a lost one is replaced', async () => {

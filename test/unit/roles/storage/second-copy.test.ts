@@ -23,7 +23,7 @@ import {
 
 const three = volumeOn(1, 2, 3);
 const [b4 = ''] = ids(4);
-const two = { ...held, row: rowOf([b1, b2]), backlog: 'none', compared: 'yes' };
+const two = { ...held, row: rowOf([b1, b2]), backlog: 'none' };
 const nodes = [node(1, two), node(2, two), node(3, { ...two, part: 'free' })];
 const volume = info([b1, b2]);
 
@@ -46,16 +46,7 @@ describe('a volume with two of its three bricks', () => {
     { when: 'the second is down', seen: without(b2), steps: [] },
   ])('gets the third or not: $when', ({ seen, steps }) => {
     const view = seenBy(1, three, seen);
-    const commands = done(plan(view, marked(running(view, { volume }))));
-    expect(commands.filter((line) => line.startsWith('gluster'))).toEqual(steps);
-  });
-
-  it('looks up every file before it gets the third', () => {
-    const { compared: _compared, ...before } = two;
-    const view = seenBy(1, three, nodes.with(0, node(1, before)));
-    const steps = plan(view, marked(running(view, { volume }))).map(({ id }) => id);
-    expect(steps).toContain('copies-compared');
-    expect(steps).not.toContain('copy-added');
+    expect(done(plan(view, marked(running(view, { volume }))))).toEqual(steps);
   });
 
   it.each([
