@@ -173,22 +173,33 @@ function oneCopy(view: View, storage: StorageView): Risk[] {
 function incomplete(storage: StorageView, holders: readonly (NodeView | undefined)[]): Risk[] {
   const next = 'wait, and stop no storage node meanwhile';
   const behind = holders.filter((node) => node?.facts?.details?.storage?.['backlog'] === 'some');
-  if (
-    behind.length === 0 &&
-    holders.length >= copies &&
-    holders.some((node) => hasFormerVolume(storage, node))
-  )
-    return [{ code: healingRisk, sentence: 'New copies of the common files are being set up.', next }];
-  if (behind.length === 0) return [];
+  if (behind.length === 0) {
+    const sentence = whyUnconfirmed(storage, holders);
+    return sentence === undefined ? [] : [{ code: healingRisk, sentence, next }];
+  }
   const files = Math.max(1, ...behind.map((node) => Number(node?.facts?.details?.storage?.['missing'] ?? 1)));
   const sentence = `Some copies of the common files lack changes from ${namesOf(behind)}; GlusterFS is copying them (files left: about ${String(files)}).`;
   return [{ code: healingRisk, sentence, next }];
 }
 
-/** The decision names new copies some seconds before they exist. Until then, no node reports that they lack files. */
-function hasFormerVolume({ bricks }: StorageView, node: NodeView | undefined): boolean {
-  const said = node?.facts?.details?.storage;
-  return !isDown(node) && said?.['glusterd'] === 'runs' && said['row'] !== rowOf(bricks);
+/**
+ * The decision names new copies before they exist. Until then, no node reports that they lack files. After an
+ * interrupted change, GlusterFS can be silent on all nodes.
+ */
+function whyUnconfirmed(
+  { bricks }: StorageView,
+  holders: readonly (NodeView | undefined)[],
+): string | undefined {
+  const up = holders.filter((node) => !isDown(node));
+  if (holders.length < copies || up.length === 0) return undefined;
+  const reports = up
+    .map((node) => node?.facts?.details?.storage)
+    .filter((said) => said?.['glusterd'] === 'runs');
+  if (reports.length === 0)
+    return 'No node has reported whether the copies of the common files are complete.';
+  return reports.some((said) => said?.['row'] !== rowOf(bricks))
+    ? 'New copies of the common files are being set up.'
+    : undefined;
 }
 
 /** GlusterFS is made for XFS. Other file systems store fewer attributes with a file and are slower. */

@@ -39,6 +39,7 @@ const copyRisks: ReadonlySet<string> = new Set([
   'no-acker',
   'files-not-shared',
   'one-copy',
+  'files-away',
   'copies-away',
   'copies-behind',
 ]);

@@ -65,6 +65,11 @@ describe('the risks for the common files', () => {
       risks: ['copies-behind'],
     },
     {
+      what: 'three copies are decided, and GlusterFS answers on no node',
+      is: codes(volume(1, 2, 3), node(1), node(2), node(3)),
+      risks: ['copies-behind'],
+    },
+    {
       what: 'the node with the files has not yet said what the new copies lack',
       is: codes(volume(1, 2, 3), node(1, knows(1)), node(2, knows(1, 2, 3)), node(3, knows(1, 2, 3))),
       risks: ['copies-behind'],
@@ -85,7 +90,7 @@ describe('the risks for the common files', () => {
         volume(1, 2, 3),
         node(1, { storage: { disk: 'ext4' } }),
         node(2, { web: { shared: 'silent' } }),
-        node(3),
+        node(3, knows(1, 2, 3)),
       ),
       risks: ['storage-silent', 'storage-not-xfs'],
     },
