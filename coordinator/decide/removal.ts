@@ -4,6 +4,7 @@ import type { NodeId } from '../../roles/model/node.ts';
 import { filesPath, groupOf, holdersOf } from '../../roles/model/storage.ts';
 import { isReachable, type NodeView, type View } from '../../roles/model/view.ts';
 import { votersOf } from '../../roles/node/standing.ts';
+import { isHalfway } from '../../roles/storage/volume.ts';
 import { present } from './choose-nodes.ts';
 import { nodeNamed } from './node-commands.ts';
 
@@ -76,7 +77,8 @@ export function consequenceOf(view: View, node: NodeView): string {
     backupSettingsOf(view).target === null
       ? 'and the backups among them'
       : 'until you restore them (muster docs operations, section "Restore files")';
-  const files = hasOnlyCopy(view, id) ? `all common files are lost, ${backups}; ` : '';
+  const which = isSourceOfSecondCopy(view, id) ? 'common files that were not copied yet' : 'all common files';
+  const files = hasOnlyCopy(view, id) ? `${which} are lost, ${backups}; ` : '';
   return `${name} is removed permanently: ${files}${effect}; remaining nodes: ${names}`;
 }
 
@@ -97,17 +99,25 @@ function stillRuns(name: string): MusterError {
 }
 
 /** Whether no other reachable node has the files that this node holds. */
-function hasOnlyCopy({ storage, nodes }: View, id: NodeId): boolean {
+function hasOnlyCopy(view: View, id: NodeId): boolean {
+  const { storage, nodes } = view;
   if (storage === undefined) return false;
+  if (isSourceOfSecondCopy(view, id)) return true;
   const holders = holdersOf(storage);
   if (!holders.includes(id)) return false;
   const others = new Set(groupOf(holders, id).filter((other) => other !== id));
   return !nodes.some((node) => others.has(node.record.id) && isReachable(node));
 }
 
-/** Whether muster can replace the files of this node by an empty volume: see `keepStorage`. */
-function canBeginAgain({ storage }: View, node: NodeView): boolean {
-  return !isReachable(node) && storage?.driver === 'gluster' && storage.bricks.length === 1;
+/** The second copy can take hours. Only the first node knows what it still lacks. */
+function isSourceOfSecondCopy(view: View, id: NodeId): boolean {
+  return view.storage?.bricks[0] === id && isHalfway(view, view.storage);
+}
+
+/** Whether muster can continue without the files of this node: see `keepStorage` and `bricksAfter`. */
+function canBeginAgain(view: View, node: NodeView): boolean {
+  if (isReachable(node) || view.storage?.driver !== 'gluster') return false;
+  return view.storage.bricks.length === 1 || isSourceOfSecondCopy(view, node.record.id);
 }
 
 /**

@@ -40,27 +40,24 @@ test('the first machine loses power while one copy of the files becomes three, a
     expect(writtenBricks(await machine.readFile(writtenPath))).toHaveLength(1);
   }
 
-  // As if GlusterFS had copied a file that was changed afterwards.
-  await b2.writeFile(`${filesPath}/uploads/hostname`, 'out of date');
+  // As if GlusterFS had copied a file that was changed afterwards. Either machine can be the second.
+  for (const machine of [b2, b3]) await machine.writeFile(`${filesPath}/uploads/hostname`, 'out of date');
   await b1.start();
   await waitForCopies(b1, settleMs);
   await waitForStatus(lab.machines, allHealthy(3), settleMs);
   for (const machine of lab.machines) {
     expect(await machine.readFile(`${filesPath}/uploads/hostname`)).toContain(b1.name);
   }
-  expect((await b2.exec(['grep', '-rl', 'out of date', '/srv/muster'])).stdout).toContain('/former-');
+  for (const machine of [b2, b3]) {
+    expect((await machine.exec(['grep', '-rl', 'out of date', '/srv/muster'])).stdout).toContain('/former-');
+  }
 });
 
 test('empty copies accept no write without the first one, and a lost one is replaced', async () => {
   await using lab = await openLab({ machines: 4 });
   const [b1, b2, b3, b4] = [lab.machine('b1'), lab.machine('b2'), lab.machine('b3'), lab.machine('b4')];
   await withOneCopy(lab);
-  // With many files, the new bricks stay incomplete for hours.
-  const allowCopying = await refuseBricks(b1, 'output');
-  await muster(b1, 'settings', 'set', '--yes', 'storage.nodes=3');
-  const added = async (): Promise<boolean> =>
-    (await eventsOf(b1)).some(({ id }) => id === 'storage.copy-added');
-  await eventually('a brick is added', added, { deadlineMs: settleMs });
+  const allowCopying = await beginSecondCopy(b1);
   const write = (): Promise<unknown> =>
     eventually('b3 writes', () => b3.exec(['touch', `${uploads}/new`]), { deadlineMs: settleMs });
   await write();
@@ -85,6 +82,32 @@ test('empty copies accept no write without the first one, and a lost one is repl
     );
   }
 });
+
+test('the first machine is lost during the second copy: it is removed only with --lose-files', async () => {
+  await using lab = await openLab({ machines: 4 });
+  const [b1, b2, b3, b4] = [lab.machine('b1'), lab.machine('b2'), lab.machine('b3'), lab.machine('b4')];
+  await withOneCopy(lab);
+  await beginSecondCopy(b1);
+  await b1.kill();
+  await waitForStatus([b2, b3], (nodes) => nodes.some(({ verdict }) => verdict === 'dead'), settleMs);
+  await expect(muster(b2, 'node', 'rm', 'b1', '--yes')).rejects.toThrow('muster node rm b1 --lose-files');
+  await muster(b2, 'node', 'rm', 'b1', '--yes', '--lose-files');
+
+  await joinAll(b2, [b4]);
+  await waitForCopies(b2, settleMs);
+  await b4.exec(['install', '-D', '/etc/hostname', `${uploads}/new`]);
+  expect(await b3.readFile(`${uploads}/new`)).toContain(b4.name);
+});
+
+/** Adds the second brick, and keeps it incomplete, as many files would for hours. Returns what ends this. */
+async function beginSecondCopy(b1: LabMachine): Promise<() => Promise<unknown>> {
+  const allowCopying = await refuseBricks(b1, 'output');
+  await muster(b1, 'settings', 'set', '--yes', 'storage.nodes=3');
+  const added = async (): Promise<boolean> =>
+    (await eventsOf(b1)).some(({ id }) => id === 'storage.copy-added');
+  await eventually('a brick is added', added, { deadlineMs: settleMs });
+  return allowCopying;
+}
 
 /** A cluster of three nodes with one upload, which only b1 stores. */
 async function withOneCopy(lab: Lab): Promise<void> {

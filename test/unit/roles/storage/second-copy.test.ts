@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { storageRisks } from '../../../../agent/api/risks/storage.ts';
+import { nodeNamed } from '../../../../coordinator/decide/node-commands.ts';
+import { consequenceOf, removalOf } from '../../../../coordinator/decide/removal.ts';
 import { bricksAfter } from '../../../../coordinator/decide/storage-bricks.ts';
 import { brickOf } from '../../../../roles/model/storage.ts';
 import type { NodeView } from '../../../../roles/model/view.ts';
@@ -57,6 +59,16 @@ describe('a volume with two of its three bricks', () => {
     { when: 'the first was removed', seen: without(b1, 'left'), bricks: [b4, b2, b3] },
   ])('uses a free node or not: $when', ({ seen, bricks }) => {
     expect(bricksAfter(seenBy(1, three, [...seen, node(4)]), three, () => false).nodes).toEqual(bricks);
+  });
+
+  it('loses its first node only if the operator accepts the loss of files', () => {
+    const said = { ...two, row: rowOf([b2, b1]) };
+    const seen = [node(1, said), { ...node(2, said), verdict: 'dead' as const }, node(3, said)];
+    const view = seenBy(1, volumeOn(2, 1, 3), seen);
+    const first = nodeNamed(view, 'b2');
+    expect(() => removalOf(view, first)).toThrow('the only copy');
+    expect(removalOf(view, first, true)).toEqual({ ready: true });
+    expect(consequenceOf(view, first)).toContain('not copied yet are lost');
   });
 
   it('moves the second copy before it gets the third', () => {
