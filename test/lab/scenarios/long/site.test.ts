@@ -14,7 +14,7 @@ import { muster, powerOn } from '../../harness/operator.ts';
 import { moveRoles, type Places, placedAs } from '../../harness/places.ts';
 import { deploySample, sampleHost } from '../../harness/sample.ts';
 import { keepVisiting, openSessions, Session, waitForPool } from '../../harness/sessions.ts';
-import { vip } from '../../harness/visitors.ts';
+import { vip, visitsPerSecond } from '../../harness/visitors.ts';
 
 /** Five machines copy databases and files from each other on two cores. */
 const settleMs = 240_000;
@@ -113,10 +113,16 @@ describe('a site that grows from one machine to five', () => {
   test('no request fails and no write is lost while the cluster grows to five and its roles move', async () => {
     // Writes wait during a switchover. If all came from one address, they would exceed its limit of open requests.
     await muster(b1, 'settings', 'set', `balancer.trusted=[${GATEWAY}]`, '--yes');
-    const ledger = startLedger({ address: vip, host: sampleHost, entriesPerSecond: 20, uploadsPerSecond: 2 });
+    const percent = (share: number): number => (visitsPerSecond() * share) / 100;
+    const ledger = startLedger({
+      address: vip,
+      host: sampleHost,
+      entriesPerSecond: percent(10),
+      uploadsPerSecond: percent(1),
+    });
     const common = { host: sampleHost, timeoutMs: 20_000 };
-    const pages = startLoad({ ...common, url: `http://${vip}/`, requestsPerSecond: 30 });
-    const files = startLoad({ ...common, url: `http://${vip}/style.css`, requestsPerSecond: 150 });
+    const pages = startLoad({ ...common, url: `http://${vip}/`, requestsPerSecond: percent(15) });
+    const files = startLoad({ ...common, url: `http://${vip}/style.css`, requestsPerSecond: percent(75) });
     await joinAll(b1, nodes.slice(1, 3));
     await joinAll(b1, nodes.slice(3));
     await waitForStatus(nodes, allReady(5), settleMs);
