@@ -84,7 +84,7 @@ export function drainNode(view: View, snapshot: Snapshot, node: NodeView, draine
 
 /** A drained node still stores files. But operators drain a node before they switch it off. */
 function healingNote({ nodes, storage }: View, { record }: NodeView): string {
-  const isHealing = nodes.some(({ facts }) => facts?.details?.storage?.['backlog'] === 'some');
+  const isHealing = nodes.some(({ facts }) => (facts?.details?.storage?.['backlog'] ?? 'none') !== 'none');
   if (!isHealing || storage?.bricks.includes(record.id) !== true) return '';
   return '; do not switch it off yet: some files lack a copy, and muster status shows how many';
 }

@@ -1,4 +1,6 @@
 import type { Details, Health } from '../model/facts.ts';
+import type { NodeId } from '../model/node.ts';
+import type { Observed } from '../model/observed.ts';
 import { servicesHealth } from '../model/service-health.ts';
 import { filesPath, interimCopies, type StorageView } from '../model/storage.ts';
 import type { RoleInput } from '../role.ts';
@@ -7,7 +9,7 @@ import { nfsServes, servesNfs } from './nfs.ts';
 import {
   aboutMissing,
   backlogSeen,
-  brickRuns,
+  brickSeen,
   contentSeen,
   diskSeen,
   hasFiles,
@@ -45,13 +47,20 @@ function volumeHealth({ view, observed }: RoleInput<StorageSettings>, { bricks }
   if (!holds) return withoutBrick(volume, bricks.includes(view.self));
   if (!volume.started) return starting('the volume is being started');
   if (hasUnfinishedChange(observed)) return starting('a change of the volume is not finished yet');
-  if (!brickRuns(observed)) return { state: 'failing', reason: 'the brick on this node does not run' };
-  if (backlogSeen(observed) > 0) {
+  return brickHealth(view.self, observed, volume);
+}
+
+function brickHealth(self: NodeId, observed: Observed, volume: Volume): Health {
+  const [brick, backlog] = [brickSeen(observed), backlogSeen(observed)];
+  if (brick === 'absent') return { state: 'failing', reason: 'the brick on this node does not run' };
+  if (brick === 'unknown' || backlog === 'unknown')
+    return starting('the check of the brick did not end in time');
+  if (backlog === 'some') {
     const left = `files left: about ${aboutMissing(observed)}`;
     return starting(`other copies lack changes (${left}); GlusterFS copies them while their nodes are up`);
   }
   if (volume.bricks.length === interimCopies) {
-    const isFirst = volume.bricks[0] === view.self;
+    const isFirst = volume.bricks[0] === self;
     return isFirst ? starting('the third copy is not added yet') : ready('gets the second copy of the files');
   }
   return ready(
@@ -83,6 +92,12 @@ function mayBeMounted({ view, observed }: RoleInput<StorageSettings>, { started,
   return started && (bricks.length > 1 || (managesVolume(view) && !hasNfsOption(observed)));
 }
 
+function mayBeOccupied({ view, observed }: RoleInput<StorageSettings>): boolean {
+  const content = contentSeen(observed);
+  if (content === 'unknown') return true;
+  return view.storage?.bricks.includes(view.self) === true ? hasFiles(observed) : content === 'some';
+}
+
 /** What the leader and the other nodes need to know about the storage on this node. */
 export function details(input: RoleInput<StorageSettings>): Details {
   const { view, observed } = input;
@@ -95,23 +110,20 @@ export function details(input: RoleInput<StorageSettings>): Details {
   if (!runs || volume === 'unknown') return common;
   // The leader must not build on a change that a restart takes back.
   const bricks = savedBricks(observed);
-  const isChosen = view.storage?.bricks.includes(view.self) === true;
-  const isOccupied = isChosen ? hasFiles(observed) : contentSeen(observed) === 'some';
   return {
     ...common,
     glusterd: 'runs',
     // The decision that this node follows. A node that is to get a brick must no longer move files aside.
     epoch: String(view.storage?.epoch ?? 0),
     // `free` once no file from an earlier use is in the way.
-    part: bricks.includes(view.self) ? 'held' : isOccupied ? 'occupied' : 'free',
+    part: bricks.includes(view.self) ? 'held' : mayBeOccupied(input) ? 'occupied' : 'free',
     ...(bricks.length === 0
       ? {}
       : {
           row: rowOf(bricks),
           version: String(versionIn(observed.texts[writtenPath])),
-          ...(backlogSeen(observed) > 0
-            ? { backlog: 'some', missing: aboutMissing(observed) }
-            : { backlog: 'none' }),
+          backlog: backlogSeen(observed),
+          ...(backlogSeen(observed) === 'some' ? { missing: aboutMissing(observed) } : {}),
         }),
     ...(volume !== 'absent' && mayBeMounted(input, volume) ? { volume: 'started' } : {}),
     ...(observed.files[markFile.path] === undefined ? {} : { adopted: 'yes' }),

@@ -203,18 +203,26 @@ export function isChangeOverdue(observed: Observed): boolean {
 }
 
 /** How many changed files of this node's brick the other copies still miss. 0 if there is no brick. */
-export function backlogSeen(observed: Observed): number {
+function missingChanges(observed: Observed): number {
   return outputOf(observed, 'backlog')?.length ?? 0;
 }
 
 /** The same with one digit that is not zero, because the health and the facts should change rarely. */
 export function aboutMissing(observed: Observed): string {
-  return String(Number(backlogSeen(observed).toPrecision(1)));
+  return String(Number(missingChanges(observed).toPrecision(1)));
 }
 
-/** Whether a brick of the volume is served on this node. */
-export function brickRuns(observed: Observed): boolean {
-  return outputOf(observed, 'brick') !== undefined;
+/** Whether other copies miss changes. `unknown`: the count did not end in time, as on a busy disk with many changes. */
+export function backlogSeen(observed: Observed): 'none' | 'some' | 'unknown' {
+  if (observed.answers['backlog']?.ok !== true) return 'unknown';
+  return missingChanges(observed) > 0 ? 'some' : 'none';
+}
+
+/** Whether a brick of the volume is served on this node. `unknown`: the search did not end in time. */
+export function brickSeen({ answers }: Observed): 'runs' | 'absent' | 'unknown' {
+  const answer = answers['brick'];
+  if (answer?.ok !== true) return 'unknown';
+  return answer.status === 0 ? 'runs' : 'absent';
 }
 
 /** The type of the file system below /srv/muster. */

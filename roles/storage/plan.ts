@@ -17,7 +17,7 @@ import * as commands from './commands.ts';
 import { configOf, markFile } from './files.ts';
 import { endNfs, nfsServer, planNfs, usedByNfs } from './nfs.ts';
 import {
-  brickRuns,
+  brickSeen,
   changeMarkPath,
   contentSeen,
   hasFiles,
@@ -141,7 +141,7 @@ function emptyFolder({ epoch }: StorageView): Step[] {
  * process is silent. The clients then continue with the other two copies, so both must be available.
  */
 function endSilentBrick(view: View, { bricks }: StorageView, observed: Observed): Step[] {
-  if (!isDiskSilent(view) || !brickRuns(observed)) return [];
+  if (!isDiskSilent(view) || brickSeen(observed) !== 'runs') return [];
   const group = new Set(groupOf(bricks, view.self));
   const available = view.nodes.filter(
     (node) =>
@@ -162,11 +162,11 @@ function isDiskSilent(view: View): boolean {
  * start, also of the machine, it is searched for files that block it, if there are other copies.
  */
 function keepBrick(view: View, observed: Observed): Step[] {
-  if (isDiskSilent(view)) return [];
+  if (isDiskSilent(view) || brickSeen(observed) === 'unknown') return [];
   const volume = ownVolume(observed);
   if (volume === 'unknown' || volume === 'absent' || !volume.started) return [];
   if (!volume.bricks.includes(view.self)) return [];
-  const runs = brickRuns(observed);
+  const runs = brickSeen(observed) === 'runs';
   const isSearched = runs && observed.files[searchedPath] !== undefined;
   return [
     ...(isSearched || volume.bricks.length === 1 ? [] : commands.removeUnfinished()),

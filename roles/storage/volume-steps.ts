@@ -48,7 +48,8 @@ function change(view: View, observed: Observed, { bricks: now }: Volume, wanted:
 /** Adds the next copy (see `interimCopies`), or space to a volume that has all its copies. */
 function grow(view: View, observed: Observed, now: readonly NodeId[], added: readonly NodeId[]): Step[] {
   if (now.length % copies === 0) return [commands.addSpace(added), commands.rebalance()];
-  const isComplete = now.length === interimCopies && backlogSeen(observed) === 0 && areComplete(view, now);
+  const isComplete =
+    now.length === interimCopies && backlogSeen(observed) === 'none' && areComplete(view, now);
   return now.length === 1 || isComplete
     ? added.slice(0, 1).map((id) => commands.addCopy(id, now.length + 1))
     : [];

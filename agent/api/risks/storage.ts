@@ -195,8 +195,8 @@ function whyUnconfirmed(
   const reports = up
     .map((node) => node?.facts?.details?.storage)
     .filter((said) => said?.['glusterd'] === 'runs');
-  if (reports.length === 0)
-    return 'No node has reported whether the copies of the common files are complete.';
+  if (reports.length === 0 || reports.some((said) => said?.['backlog'] === 'unknown'))
+    return 'It is not known whether the copies of the common files are complete.';
   return reports.some((said) => said?.['row'] !== rowOf(bricks))
     ? 'New copies of the common files are being set up.'
     : undefined;

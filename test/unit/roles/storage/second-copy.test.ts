@@ -5,6 +5,8 @@ import { consequenceOf, removalOf } from '../../../../coordinator/decide/removal
 import { bricksAfter } from '../../../../coordinator/decide/storage-bricks.ts';
 import { brickOf } from '../../../../roles/model/storage.ts';
 import type { NodeView } from '../../../../roles/model/view.ts';
+import { details } from '../../../../roles/storage/health.ts';
+import { storageSettingsOf } from '../../../../roles/storage/settings.ts';
 import { rowOf } from '../../../../roles/storage/volume.ts';
 import {
   b1,
@@ -89,5 +91,31 @@ describe('a volume with two of its three bricks', () => {
   ])('reports a lost node: $says', ({ lost, says }) => {
     const risks = storageRisks(seenBy(3, three, without(lost)));
     expect(risks.map(({ sentence }) => sentence).join()).toContain(says);
+  });
+});
+
+describe('a check that did not end in time', () => {
+  const late = { ok: false, error: 'no answer within 5 s' } as const;
+
+  it.each([
+    { check: 'backlog', bricks: [b1, b2] },
+    { check: 'brick', bricks: [b1] },
+  ])('starts no step: $check', ({ check, bricks }) => {
+    const view = seenBy(1, bricks.length === 1 ? volumeOn(1) : three, nodes);
+    expect(done(plan(view, marked(running(view, { volume: info(bricks), [check]: late }))))).toEqual([]);
+  });
+
+  it.each([
+    { check: 'backlog', ordinal: 1, says: { backlog: 'unknown' } },
+    { check: 'content', ordinal: 3, says: { part: 'occupied' } },
+  ])('is not reported as good: $check', ({ check, ordinal, says }) => {
+    const view = seenBy(ordinal, three, nodes);
+    const observed = running(view, { volume, [check]: late });
+    expect(details({ view, observed, settings: storageSettingsOf(view) })).toMatchObject(says);
+  });
+
+  it('is a risk, so that no storage node is stopped', () => {
+    const seen = [node(1, { ...held, backlog: 'unknown' }), node(2, held), node(3, held)];
+    expect(storageRisks(seenBy(1, three, seen))).toMatchObject([{ code: 'copies-behind' }]);
   });
 });
