@@ -50,6 +50,8 @@ function isLarge(view: View, observed: Observed): boolean {
  */
 export function clientDetail(view: View, observed: Observed): Details {
   const wasLarge = selfOf(view).facts?.details?.web?.[largeClient.name] === largeClient.value;
+  // This node could take the turn from the other one, which would get requests while its client starts again.
+  if (!wasLarge && serverToRemount(view) !== undefined) return {};
   const isMounted = mountSeen(observed.answers['shared']).state === 'answers';
   return isLarge(view, observed) || (wasLarge && !isMounted) ? { [largeClient.name]: largeClient.value } : {};
 }

@@ -34,6 +34,7 @@ describe('the client of the common files', () => {
   it.each([
     { what: 'uses little memory', seen: viewWith(small), observed: using(300), is: {} },
     { what: 'uses too much', seen: viewWith(small), observed: using(600), is: { 'shared-client': 'large' } },
+    { what: 'waits for the turn of another', seen: viewWith(small, large), observed: using(600), is: {} },
     { what: 'is not measured yet', seen: viewWith(small), observed: nothingObserved, is: {} },
     {
       what: 'has started again, but the files are not mounted yet',
