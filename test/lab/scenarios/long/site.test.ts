@@ -19,6 +19,9 @@ import { vip, visitsPerSecond } from '../../harness/visitors.ts';
 /** Five machines copy databases and files from each other on two cores. */
 const settleMs = 240_000;
 
+/** The files are copied four times, one copy after the other. This has taken 27 minutes on a slow host. */
+const growth = { timeout: 3_600_000 };
+
 /** The time for validation, issue, and the update of the balancers. */
 const certificateMs = 90_000;
 
@@ -110,30 +113,34 @@ describe('a site that grows from one machine to five', () => {
     expect(await page.evaluate('getComputedStyle(document.body).fontFamily')).not.toBe('"Times New Roman"');
   });
 
-  test('no request fails and no write is lost while the cluster grows to five and its roles move', async () => {
-    // Writes wait during a switchover. If all came from one address, they would exceed its limit of open requests.
-    await muster(b1, 'settings', 'set', `balancer.trusted=[${GATEWAY}]`, '--yes');
-    const percent = (share: number): number => (visitsPerSecond() * share) / 100;
-    const ledger = startLedger({
-      address: vip,
-      host: sampleHost,
-      entriesPerSecond: percent(10),
-      uploadsPerSecond: percent(1),
-    });
-    const common = { host: sampleHost, timeoutMs: 20_000 };
-    const pages = startLoad({ ...common, url: `http://${vip}/`, requestsPerSecond: percent(15) });
-    const files = startLoad({ ...common, url: `http://${vip}/style.css`, requestsPerSecond: percent(75) });
-    await joinAll(b1, nodes.slice(1, 3));
-    await joinAll(b1, nodes.slice(3));
-    await waitForStatus(nodes, allReady(5), settleMs);
-    await moveRoles(nodes, places, settleMs);
-    const [written, ...read] = await Promise.all([ledger.stop(), pages.stop(), files.stop()]);
-    const sent = read.map((report) => report.sent).join(' pages and ');
-    process.stderr.write(`site: ${JSON.stringify(written)}, ${sent} files\n`);
-    expect(await ledger.lost()).toEqual([]);
-    expect(read.flatMap((report) => report.failures)).toEqual([]);
-    expect(written.kinds).toEqual({});
-  });
+  test(
+    'no request fails and no write is lost while the cluster grows to five and its roles move',
+    growth,
+    async () => {
+      // Writes wait during a switchover. If all came from one address, they would exceed its limit of open requests.
+      await muster(b1, 'settings', 'set', `balancer.trusted=[${GATEWAY}]`, '--yes');
+      const percent = (share: number): number => (visitsPerSecond() * share) / 100;
+      const ledger = startLedger({
+        address: vip,
+        host: sampleHost,
+        entriesPerSecond: percent(10),
+        uploadsPerSecond: percent(1),
+      });
+      const common = { host: sampleHost, timeoutMs: 20_000 };
+      const pages = startLoad({ ...common, url: `http://${vip}/`, requestsPerSecond: percent(15) });
+      const files = startLoad({ ...common, url: `http://${vip}/style.css`, requestsPerSecond: percent(75) });
+      await joinAll(b1, nodes.slice(1, 3));
+      await joinAll(b1, nodes.slice(3));
+      await waitForStatus(nodes, allReady(5), settleMs);
+      await moveRoles(nodes, places, settleMs);
+      const [written, ...read] = await Promise.all([ledger.stop(), pages.stop(), files.stop()]);
+      const sent = read.map((report) => report.sent).join(' pages and ');
+      process.stderr.write(`site: ${JSON.stringify(written)}, ${sent} files\n`);
+      expect(await ledger.lost()).toEqual([]);
+      expect(read.flatMap((report) => report.failures)).toEqual([]);
+      expect(written.kinds).toEqual({});
+    },
+  );
 
   test.each([
     { name: 'b5', carries: 'with a web server, a replica and a copy of the files' },
