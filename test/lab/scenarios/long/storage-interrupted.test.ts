@@ -3,7 +3,7 @@ import { filesPath } from '../../../../roles/model/storage.ts';
 import { glusterdFolder, writtenPath } from '../../../../roles/storage/observed.ts';
 import { writtenBricks } from '../../../../roles/storage/volume.ts';
 import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
-import { eventsOf } from '../../harness/cluster.ts';
+import { told } from '../../harness/cluster.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { clusterOf, joinAll, lineFor, runLine, tokenOn } from '../../harness/join.ts';
 import { waitForCopies } from '../../harness/missing.ts';
@@ -103,9 +103,7 @@ test('the first machine is lost during the second copy: it is removed only with 
 async function beginSecondCopy(b1: LabMachine): Promise<() => Promise<unknown>> {
   const allowCopying = await refuseBricks(b1, 'output');
   await muster(b1, 'settings', 'set', '--yes', 'storage.nodes=3');
-  const added = async (): Promise<boolean> =>
-    (await eventsOf(b1)).some(({ id }) => id === 'storage.copy-added');
-  await eventually('a brick is added', added, { deadlineMs: settleMs });
+  await told(b1, 0, { id: 'storage.copy-added', about: 'copy 2' }, settleMs);
   return allowCopying;
 }
 
