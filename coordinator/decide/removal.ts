@@ -1,10 +1,10 @@
 import { backupSettingsOf } from '../../roles/model/backup.ts';
 import { MusterError } from '../../roles/model/errors.ts';
 import type { NodeId } from '../../roles/model/node.ts';
-import { filesPath, groupOf, holdersOf } from '../../roles/model/storage.ts';
+import { filesPath, groupOf, holdersOf, interimCopies } from '../../roles/model/storage.ts';
 import { isReachable, type NodeView, type View } from '../../roles/model/view.ts';
 import { votersOf } from '../../roles/node/standing.ts';
-import { isHalfway } from '../../roles/storage/volume.ts';
+import { bricksSoFar } from '../../roles/storage/volume.ts';
 import { present } from './choose-nodes.ts';
 import { nodeNamed } from './node-commands.ts';
 
@@ -77,7 +77,8 @@ export function consequenceOf(view: View, node: NodeView): string {
     backupSettingsOf(view).target === null
       ? 'and the backups among them'
       : 'until you restore them (muster docs operations, section "Restore files")';
-  const which = isSourceOfSecondCopy(view, id) ? 'common files that were not copied yet' : 'all common files';
+  const isPartlyCopied = view.storage !== undefined && bricksSoFar(view, view.storage) === interimCopies;
+  const which = isPartlyCopied ? 'common files that were not copied yet' : 'all common files';
   const files = hasOnlyCopy(view, id) ? `${which} are lost, ${backups}; ` : '';
   return `${name} is removed permanently: ${files}${effect}; remaining nodes: ${names}`;
 }
@@ -111,7 +112,7 @@ function hasOnlyCopy(view: View, id: NodeId): boolean {
 
 /** The second copy can take hours. Only the first node knows what it still lacks. */
 function isSourceOfSecondCopy(view: View, id: NodeId): boolean {
-  return view.storage?.bricks[0] === id && isHalfway(view, view.storage);
+  return view.storage?.bricks[0] === id && bricksSoFar(view, view.storage) !== undefined;
 }
 
 /** Whether muster can continue without the files of this node: see `keepStorage` and `bricksAfter`. */

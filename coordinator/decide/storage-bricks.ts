@@ -1,7 +1,7 @@
 import type { NodeId } from '../../roles/model/node.ts';
 import { copies, groupOf, type StorageDecision } from '../../roles/model/storage.ts';
 import { carriersOf, type NodeView, nameOf, type View } from '../../roles/model/view.ts';
-import { isHalfway, rowOf } from '../../roles/storage/volume.ts';
+import { bricksSoFar, rowOf } from '../../roles/storage/volume.ts';
 
 /** The nodes that hold the volume from now on. `sentence` is set if this is a change. */
 export interface Bricks {
@@ -15,7 +15,7 @@ export interface Bricks {
  */
 export function bricksAfter(view: View, now: StorageDecision, forbidden: (id: NodeId) => boolean): Bricks {
   const { bricks } = now;
-  if (!isWhole(view, now) && !lostHolderHalfway(view, now)) return { nodes: bricks };
+  if (!isWhole(view, now) && !lostHolderDuringGrowth(view, now)) return { nodes: bricks };
   const free = carriersOf(view, 'storage').filter((node) => isFree(node, now) && !forbidden(node.record.id));
   return replaced(view, now, free, forbidden) ?? grown(view, now, free) ?? { nodes: bricks };
 }
@@ -36,12 +36,15 @@ function isWhole(view: View, { bricks, keeper }: StorageDecision): boolean {
 }
 
 /**
- * Whether the volume has two of its three bricks, and a node that is gone must be replaced to continue. The first node may
+ * Whether one copy becomes three, and a node that is gone must be replaced to continue. The first node may
  * have the only complete copy, so it is replaced only after the operator has removed it.
  */
-function lostHolderHalfway(view: View, now: StorageDecision): boolean {
+function lostHolderDuringGrowth(view: View, now: StorageDecision): boolean {
   const first = view.nodes.find(({ record }) => record.id === now.bricks[0]);
-  return isHalfway(view, now) && first?.verdict !== 'dead' && now.bricks.some((id) => !isHere(view, id));
+  const count = bricksSoFar(view, now);
+  if (count === undefined || first?.verdict === 'dead') return false;
+  const hasSource = now.bricks.slice(0, count).some((id) => isHere(view, id));
+  return hasSource && now.bricks.some((id) => !isHere(view, id));
 }
 
 function isHere(view: View, id: NodeId): boolean {

@@ -6,6 +6,7 @@ import { agentAnswers, carriersOf, type NodeView, type View } from '../../roles/
 import { whyNoVolume } from '../../roles/model/volume-needs.ts';
 import { withoutNfs } from '../../roles/storage/nfs.ts';
 import { storageSettingsOf } from '../../roles/storage/settings.ts';
+import { rowOf } from '../../roles/storage/volume.ts';
 import { decode, encode } from '../store/codec.ts';
 import { ifUnchanged } from '../store/compare-and-swap.ts';
 import type { Change } from './change.ts';
@@ -75,11 +76,20 @@ function next(view: View, now: StorageDecision, snapshot: Snapshot): Wanted | un
   return { id: 'storage.keeper-changed', decision, sentence };
 }
 
-/** Only `muster node rm --lose-files` removes the node with the only copy. */
+/** Only `muster node rm --lose-files` removes the node with the only copy. Nodes that were to get a copy must confirm that they have none. */
 function isGivenUp({ nodes }: View, { bricks }: StorageDecision): boolean {
-  return (
-    bricks.length === 1 && !nodes.some(({ record, verdict }) => record.id === bricks[0] && verdict !== 'left')
-  );
+  return nodes
+    .filter(({ record, verdict }) => bricks.includes(record.id) && verdict !== 'left')
+    .every((node) => {
+      const knowsOneBrick = node.facts?.details?.storage?.['row'] === rowOf(bricks.slice(0, 1));
+      return node.record.id !== bricks[0] && (knowsOneBrick || isOutsidePool(node));
+    });
+}
+
+/** Whether GlusterFS on this node knows no volume, and has no files. */
+function isOutsidePool({ facts }: NodeView): boolean {
+  const said = facts?.details?.storage;
+  return said?.['part'] === 'free' && said['row'] === undefined;
 }
 
 function begunAgain(view: View): Wanted | undefined {
@@ -146,12 +156,12 @@ function shared(view: View, now: StorageDecision): Wanted | undefined {
 
 /**
  * The node that gives the commands for the volume. It stays the same while it is up. After that the next holder of
- * the files takes over.
+ * the files takes over, if it knows the volume.
  */
 function keeperOf(view: View, now: StorageDecision): NodeView | undefined {
   const able = carriersOf(view, 'storage').filter(agentAnswers);
   const holders = now.bricks.flatMap((id) => able.filter(({ record }) => record.id === id));
-  return able.find(({ record }) => record.id === now.keeper) ?? holders[0];
+  return able.find(({ record }) => record.id === now.keeper) ?? holders.find((node) => !isOutsidePool(node));
 }
 
 /** Whether a machine that joins now has to mount a GlusterFS volume. */

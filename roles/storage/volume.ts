@@ -52,10 +52,17 @@ export function rowOf(bricks: readonly NodeId[]): string {
   return bricks.length === 0 ? '' : fingerprint(bricks);
 }
 
-/** Whether the keeper reports that the volume has only the first two of its three bricks. */
-export function isHalfway({ nodes }: View, { bricks, keeper }: StorageDecision): boolean {
-  const said = nodes.find(({ record }) => record.id === keeper)?.facts?.details?.storage;
-  return bricks.length > interimCopies && said?.['row'] === rowOf(bricks.slice(0, interimCopies));
+/**
+ * While one copy of the files becomes three: how many of the decided bricks exist, 1 or 2. Otherwise undefined.
+ * GlusterFS can be silent on the keeper after the loss of the first node. Then the last report of that node counts.
+ */
+export function bricksSoFar({ nodes }: View, { bricks, keeper }: StorageDecision): number | undefined {
+  const rowOn = (id: NodeId | undefined): string | undefined =>
+    nodes.find(({ record, verdict }) => record.id === id && verdict !== 'left')?.facts?.details?.storage?.[
+      'row'
+    ];
+  const row = rowOn(keeper) ?? rowOn(bricks[0]);
+  return [1, interimCopies].find((count) => count < bricks.length && row === rowOf(bricks.slice(0, count)));
 }
 
 /** Reads the names in the pool from `gluster pool list`: all of them, and those that are connected. */

@@ -8,7 +8,7 @@ import { isReachable, type NodeView, nameOf, type View } from '../../../roles/mo
 import { howToProvide, missingOn, whyNoVolume } from '../../../roles/model/volume-needs.ts';
 import { withoutNfs } from '../../../roles/storage/nfs.ts';
 import { storageSettingsOf } from '../../../roles/storage/settings.ts';
-import { isHalfway, rowOf } from '../../../roles/storage/volume.ts';
+import { bricksSoFar, rowOf } from '../../../roles/storage/volume.ts';
 
 /** Returns the risks for the common files, worst first. */
 export function storageRisks(view: View): Risk[] {
@@ -85,7 +85,7 @@ function missingCopies(view: View, storage: StorageView): Risk[] {
       },
     ];
   }
-  if (isHalfway(view, storage)) return [downHalfway(view, holders, gone)];
+  if (bricksSoFar(view, storage) !== undefined) return [downDuringGrowth(view, holders, gone)];
   const rows = Map.groupBy(gone, (id) => Math.floor(holders.indexOf(id) / copies));
   if ([...rows.values()].some(({ length }) => length > 1)) {
     const sentence = `Most copies of the common files are down (${names}): pages work, but uploaded files are not available.`;
@@ -109,7 +109,7 @@ function missingCopies(view: View, storage: StorageView): Risk[] {
 }
 
 /** Until the third copy is added, the files need the first node, and only this one. */
-function downHalfway(view: View, [first = '']: readonly NodeId[], gone: readonly NodeId[]): Risk {
+function downDuringGrowth(view: View, [first = '']: readonly NodeId[], gone: readonly NodeId[]): Risk {
   const name = nameOf(view, first);
   if (gone.includes(first)) {
     const sentence = `${name} went down before the common files had three copies: pages work, but uploaded files are not available.`;

@@ -10,6 +10,8 @@ import { waitForCopies } from '../../harness/missing.ts';
 import { muster } from '../../harness/operator.ts';
 
 const uploads = '/var/lib/muster/shared/uploads';
+const brickPorts = '49152-49154';
+const glusterdPort = '24007';
 
 /** Includes up to seven minutes in which a node waits for the end of the change. */
 const settleMs = 600_000;
@@ -62,7 +64,7 @@ test('empty copies accept no write without the first one, and a lost one is repl
     eventually('b3 writes', () => b3.exec(['touch', `${uploads}/new`]), { deadlineMs: settleMs });
   await write();
 
-  const allowClients = await refuseBricks(b1, 'input');
+  const allowClients = await refuse(b1, 'input', brickPorts);
   const script = `for i in 1 2 3 4 5; do touch ${uploads}/../alone && echo written; sleep 1; done; true`;
   expect((await b3.exec(['sh', '-c', script])).stdout).toBe('');
   await allowClients();
@@ -83,11 +85,31 @@ test('empty copies accept no write without the first one, and a lost one is repl
   }
 });
 
-test('the first machine is lost during the second copy: it is removed only with --lose-files', async () => {
+test('a new machine is lost before the second copy, and another one gets its copy', async () => {
   await using lab = await openLab({ machines: 4 });
   const [b1, b2, b3, b4] = [lab.machine('b1'), lab.machine('b2'), lab.machine('b3'), lab.machine('b4')];
   await withOneCopy(lab);
-  await beginSecondCopy(b1);
+  const allowPool = await decideCopies(b1);
+  await b3.kill();
+  await allowPool();
+  await waitForStatus([b1, b2], (nodes) => nodes.some(({ verdict }) => verdict === 'dead'), settleMs);
+  await muster(b1, 'node', 'rm', 'b3', '--yes');
+
+  await joinAll(b1, [b4]);
+  await waitForCopies(b1, settleMs);
+  for (const machine of [b2, b4]) {
+    expect(await machine.readFile(`${filesPath}/uploads/hostname`)).toContain(b1.name);
+  }
+});
+
+test.for([
+  { when: 'before the second copy', begin: decideCopies },
+  { when: 'during the second copy', begin: beginSecondCopy },
+])('the first machine is lost $when: it is removed only with --lose-files', async ({ begin }) => {
+  await using lab = await openLab({ machines: 4 });
+  const [b1, b2, b3, b4] = [lab.machine('b1'), lab.machine('b2'), lab.machine('b3'), lab.machine('b4')];
+  await withOneCopy(lab);
+  await begin(b1);
   await b1.kill();
   await waitForStatus([b2, b3], (nodes) => nodes.some(({ verdict }) => verdict === 'dead'), settleMs);
   await expect(muster(b2, 'node', 'rm', 'b1', '--yes')).rejects.toThrow('muster node rm b1 --lose-files');
@@ -99,9 +121,23 @@ test('the first machine is lost during the second copy: it is removed only with 
   expect(await b3.readFile(`${uploads}/new`)).toContain(b4.name);
 });
 
+/** Lets the leader decide on three copies, while GlusterFS on b1 reaches no other server. Returns what ends this. */
+async function decideCopies(b1: LabMachine): Promise<() => Promise<unknown>> {
+  await muster(b1, 'settings', 'set', '--yes', 'storage.nodes=2');
+  await eventually(
+    'a second server has joined the pool',
+    async () => (await b1.exec(['gluster', 'peer', 'status'])).stdout.includes('Peer in Cluster'),
+    { deadlineMs: settleMs },
+  );
+  const allowPool = await refuse(b1, 'output', glusterdPort);
+  await muster(b1, 'settings', 'set', '--yes', 'storage.nodes=3');
+  await told(b1, 0, { id: 'storage.bricks-changed', about: 'three copies' }, settleMs);
+  return allowPool;
+}
+
 /** Adds the second brick, and keeps it incomplete, as many files would for hours. Returns what ends this. */
 async function beginSecondCopy(b1: LabMachine): Promise<() => Promise<unknown>> {
-  const allowCopying = await refuseBricks(b1, 'output');
+  const allowCopying = await refuse(b1, 'output', brickPorts);
   await muster(b1, 'settings', 'set', '--yes', 'storage.nodes=3');
   await told(b1, 0, { id: 'storage.copy-added', about: 'copy 2' }, settleMs);
   return allowCopying;
@@ -118,13 +154,17 @@ async function withOneCopy(lab: Lab): Promise<void> {
   await b1.exec(['cp', '/etc/hostname', uploads]);
 }
 
-/** Refuses connections from (`input`) or to (`output`) other machines at the ports of the bricks. Returns what ends this. */
-async function refuseBricks(machine: LabMachine, way: 'input' | 'output'): Promise<() => Promise<unknown>> {
-  const rule = `${way === 'input' ? 'iifname' : 'oifname'} != lo tcp dport 49152-49154 reject with tcp reset`;
+/** Refuses connections from (`input`) or to (`output`) other machines at these ports. Returns what ends this. */
+async function refuse(
+  machine: LabMachine,
+  way: 'input' | 'output',
+  ports: string,
+): Promise<() => Promise<unknown>> {
+  const rule = `${way === 'input' ? 'iifname' : 'oifname'} != lo tcp dport ${ports} reject with tcp reset`;
   const table = `table inet no_${way}`;
   await machine.exec([
     'nft',
-    `add ${table} { chain bricks { type filter hook ${way} priority 0; ${rule}; }; }`,
+    `add ${table} { chain ports { type filter hook ${way} priority 0; ${rule}; }; }`,
   ]);
   return () => machine.exec(['nft', `delete ${table}`]);
 }

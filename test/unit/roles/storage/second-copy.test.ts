@@ -2,9 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { storageRisks } from '../../../../agent/api/risks/storage.ts';
 import { nodeNamed } from '../../../../coordinator/decide/node-commands.ts';
 import { consequenceOf, removalOf } from '../../../../coordinator/decide/removal.ts';
+import { keepStorage } from '../../../../coordinator/decide/storage.ts';
 import { bricksAfter } from '../../../../coordinator/decide/storage-bricks.ts';
 import { brickOf } from '../../../../roles/model/storage.ts';
-import type { NodeView } from '../../../../roles/model/view.ts';
+import type { NodeView, View } from '../../../../roles/model/view.ts';
 import { details } from '../../../../roles/storage/health.ts';
 import { storageSettingsOf } from '../../../../roles/storage/settings.ts';
 import { rowOf } from '../../../../roles/storage/volume.ts';
@@ -60,7 +61,8 @@ describe('a volume with two of its three bricks', () => {
     { when: 'the first is dead', seen: without(b1), bricks: [b1, b2, b3] },
     { when: 'the first was removed', seen: without(b1, 'left'), bricks: [b4, b2, b3] },
   ])('uses a free node or not: $when', ({ seen, bricks }) => {
-    expect(bricksAfter(seenBy(1, three, [...seen, node(4)]), three, () => false).nodes).toEqual(bricks);
+    const decided = { ...three, keeper: seen.find(({ verdict }) => verdict === 'alive')?.record.id ?? '' };
+    expect(bricksAfter(seenBy(1, decided, [...seen, node(4)]), decided, () => false).nodes).toEqual(bricks);
   });
 
   it('loses its first node only if the operator accepts the loss of files', () => {
@@ -91,6 +93,50 @@ describe('a volume with two of its three bricks', () => {
   ])('reports a lost node: $says', ({ lost, says }) => {
     const risks = storageRisks(seenBy(3, three, without(lost)));
     expect(risks.map(({ sentence }) => sentence).join()).toContain(says);
+  });
+});
+
+describe('a volume with one of its three bricks', () => {
+  const one = { ...held, row: rowOf([b2]) };
+  const decided = { ...volumeOn(2, 1, 3), keeper: b1 };
+  const changesIn = (view: View): string[] =>
+    keepStorage(view, { revision: 1, entries: {} }, new Date(0)).map(({ id }) => id);
+  const seen = (lost: string, verdict: NodeView['verdict']): NodeView[] =>
+    [node(1, one), node(2, one), node(3, one), node(4)].map((each) =>
+      each.record.id === lost ? { ...each, verdict } : each,
+    );
+
+  it.each([
+    { when: 'all are up', lost: b3, verdict: 'alive', changes: [] },
+    { when: 'the third is dead', lost: b3, verdict: 'dead', changes: ['storage.bricks-changed'] },
+    { when: 'the first is dead', lost: b2, verdict: 'dead', changes: [] },
+    { when: 'the first was removed', lost: b2, verdict: 'left', changes: ['storage.begun-again'] },
+  ] as const)('continues or not: $when', ({ lost, verdict, changes }) => {
+    expect(changesIn(seenBy(1, decided, seen(lost, verdict)))).toEqual(changes);
+  });
+
+  it.each([
+    { when: 'the keeper reports it', members: seen(b2, 'dead') },
+    { when: 'the keeper is silent', members: seen(b2, 'dead').with(0, node(1, {})) },
+  ])('loses its first node only with the consent of the operator: $when', ({ members }) => {
+    const view = seenBy(1, decided, members);
+    const first = nodeNamed(view, 'b2');
+    expect(() => removalOf(view, first)).toThrow('the only copy');
+    expect(removalOf(view, first, true)).toEqual({ ready: true });
+    expect(consequenceOf(view, first)).toContain('all common files are lost');
+    expect(storageRisks(view).map(({ code }) => code)).toContain('files-away');
+  });
+
+  it.each([1, 3])('is not given up while node %i is silent', (ordinal) => {
+    expect(changesIn(seenBy(1, decided, seen(b2, 'left').with(ordinal - 1, node(ordinal, {}))))).toEqual([]);
+  });
+
+  it.each([
+    { verdict: 'dead', changes: [] },
+    { verdict: 'left', changes: ['storage.begun-again'] },
+  ] as const)('is not managed by a node outside its pool: the first is $verdict', ({ verdict, changes }) => {
+    const members = [node(1), { ...node(2, one), verdict }, node(3)];
+    expect(changesIn(seenBy(1, { ...decided, keeper: b2 }, members))).toEqual(changes);
   });
 });
 
