@@ -103,7 +103,7 @@ describe('a volume with one of its three bricks', () => {
     keepStorage(view, { revision: 1, entries: {} }, new Date(0)).map(({ id }) => id);
   const seen = (lost: string, verdict: NodeView['verdict']): NodeView[] =>
     [node(1, one), node(2, one), node(3, one), node(4)].map((each) =>
-      each.record.id === lost ? { ...each, verdict } : each,
+      each.record.id === lost ? Object.assign(each, { verdict }) : each,
     );
 
   it.each([
