@@ -131,7 +131,12 @@ async function decideCopies(b1: LabMachine): Promise<() => Promise<unknown>> {
   );
   const allowPool = await refuse(b1, 'output', glusterdPort);
   await muster(b1, 'settings', 'set', '--yes', 'storage.nodes=3');
-  await told(b1, 0, { id: 'storage.bricks-changed', about: 'three copies' }, settleMs);
+  const chosen = 'the volume does not include this node yet';
+  await waitForStatus(
+    [b1],
+    (nodes) => nodes.flatMap(({ roles }) => roles).some(({ reason }) => reason === chosen),
+    settleMs,
+  );
   return allowPool;
 }
 
