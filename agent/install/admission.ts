@@ -23,6 +23,13 @@ import type { AskCluster, ClusterAnswer } from './ask-cluster.ts';
 import type { LocalParts } from './parts.ts';
 import { nameFrom } from './settle-config.ts';
 
+/**
+ * The only voter restarts etcd when a third node joins or is removed. In the lab, this takes 3 to 4 s. Often the next machine
+ * joins just then.
+ */
+const storeWaitMs = 30_000;
+const askEveryMs = 2_000;
+
 /** The parts that a join needs: this machine, and access to the cluster. */
 export interface JoinParts extends LocalParts {
   readonly cluster: AskCluster;
@@ -68,11 +75,8 @@ export async function prepareRequest(
 /**
  * Asks whether the cluster would admit this machine. Changes nothing on either side. Throws the cluster's refusal.
  */
-export async function review(
-  { cluster }: JoinParts,
-  { token, request }: PreparedRequest,
-): Promise<JoinReview> {
-  const answer = await cluster(token, '/v1/join?dry-run=1', request);
+export async function review(parts: JoinParts, asked: PreparedRequest): Promise<JoinReview> {
+  const answer = await send(parts, '/v1/join?dry-run=1', asked);
   const found = JoinReview.safeParse(bodyOf(answer));
   if (found.success) return found.data;
   throw notUnderstood(answer);
@@ -82,16 +86,32 @@ export async function review(
  * Asks for admission and writes the files that make this machine a node. The keys are written before the request,
  * because the answer may get lost.
  */
-export async function admission({ cluster, files }: JoinParts, asked: PreparedRequest): Promise<string> {
+export async function admission(parts: JoinParts, asked: PreparedRequest): Promise<string> {
+  const { files } = parts;
   const { token, identity, certificateKeyPem, request } = asked;
   await files.makeDirectory(paths.pki, { mode: 0o700 });
   await writeIdentity(files, identity);
   await files.write(paths.certificateKey, certificateKeyPem, { mode: 0o600 });
-  const received = await cluster(token, '/v1/join', request);
+  const received = await send(parts, '/v1/join', asked);
   const answer = requireGoodAnswer({ ...received, token, request, answer: bodyOf(received) });
   await writeNode(files, token, answer);
   const { name, id, address } = answer.record;
   return [`${name} (${id}) at ${address}`, ...answer.notes].join('; ');
+}
+
+/** Repeats the request while the store does not answer. The cluster admits a machine only once: see `admit`. */
+async function send(
+  { cluster, clock }: JoinParts,
+  path: string,
+  asked: PreparedRequest,
+): Promise<ClusterAnswer> {
+  const endMs = clock.monotonicMs() + storeWaitMs;
+  for (;;) {
+    const answer = await cluster(asked.token, path, asked.request);
+    if (reportedError(answer.body)?.code !== 'store-unreachable' || clock.monotonicMs() >= endMs)
+      return answer;
+    await clock.sleep(askEveryMs);
+  }
 }
 
 /** Writes node.json last. If it exists, all other files exist too. */
