@@ -1,6 +1,7 @@
 import type { NodeId } from '../../roles/model/node.ts';
 import { copies, groupOf, type StorageDecision } from '../../roles/model/storage.ts';
 import { carriersOf, type NodeView, nameOf, type View } from '../../roles/model/view.ts';
+import { canJoin } from '../../roles/storage/pool.ts';
 import { bricksSoFar, rowOf } from '../../roles/storage/volume.ts';
 
 /** The nodes that hold the volume from now on. `sentence` is set if this is a change. */
@@ -16,7 +17,9 @@ export interface Bricks {
 export function bricksAfter(view: View, now: StorageDecision, forbidden: (id: NodeId) => boolean): Bricks {
   const { bricks } = now;
   if (!isWhole(view, now) && !lostHolderDuringGrowth(view, now)) return { nodes: bricks };
-  const free = carriersOf(view, 'storage').filter((node) => isFree(node, now) && !forbidden(node.record.id));
+  const free = carriersOf(view, 'storage').filter(
+    (node) => isFree(view, node, now) && !forbidden(node.record.id),
+  );
   return replaced(view, now, free, forbidden) ?? grown(view, now, free) ?? { nodes: bricks };
 }
 
@@ -52,11 +55,11 @@ function isHere(view: View, id: NodeId): boolean {
   return node !== undefined && node.verdict !== 'dead' && node.verdict !== 'left';
 }
 
-/** Whether a node can take a copy: it has no files of the volume, GlusterFS runs, and the node is not drained. */
-function isFree({ record, verdict, facts }: NodeView, { bricks }: StorageDecision): boolean {
-  const said = facts?.details?.storage ?? {};
-  const able = said['glusterd'] === 'runs' && said['part'] === 'free';
-  return able && verdict === 'alive' && record.drained !== true && !bricks.includes(record.id);
+/** Whether a node can take a copy: it has no files of the volume, can join the pool, and is not drained. */
+function isFree(view: View, node: NodeView, { bricks }: StorageDecision): boolean {
+  const { record, facts } = node;
+  const able = canJoin(view, node) && facts?.details?.storage?.['part'] === 'free';
+  return able && record.drained !== true && !bricks.includes(record.id);
 }
 
 /**

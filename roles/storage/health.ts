@@ -14,6 +14,7 @@ import {
   diskSeen,
   hasFiles,
   hasUnfinishedChange,
+  knowsLostVolume,
   managesVolume,
   onGluster,
   ownVolume,
@@ -107,7 +108,7 @@ export function details(input: RoleInput<StorageSettings>): Details {
   if (!onGluster(view)) return common;
   const volume = ownVolume(observed);
   const runs = servicesHealth(observed, [glusterd]) === undefined;
-  if (!runs || volume === 'unknown') return common;
+  if (!runs || volume === 'unknown' || knowsLostVolume(view, observed)) return common;
   // The leader must not build on a change that a restart takes back.
   const bricks = savedBricks(observed);
   return {

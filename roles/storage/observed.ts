@@ -191,6 +191,17 @@ export function savedBricks(observed: Observed): readonly NodeId[] {
   return writtenBricks(observed.texts[writtenPath]) ?? volume.bricks;
 }
 
+/** Whether glusterd still describes a volume whose only copy was on another node, and was given up. */
+export function knowsLostVolume({ self, storage }: View, observed: Observed): boolean {
+  if (storage === undefined) return false;
+  const volume = ownVolume(observed);
+  if (volume === 'unknown' || volume === 'absent' || volume.bricks.length !== 1) return false;
+  const { bricks } = storage;
+  // One of several holders has only missed changes of the present volume.
+  if (bricks.length > 1 && bricks.includes(self)) return false;
+  return volume.bricks.every((id) => id !== self && !bricks.includes(id));
+}
+
 /** Whether glusterd reports other bricks than its file. The change is in progress, or was interrupted. */
 export function hasUnfinishedChange(observed: Observed): boolean {
   const volume = ownVolume(observed);

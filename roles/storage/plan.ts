@@ -24,6 +24,7 @@ import {
   hasUnfinishedChange,
   isChangeOverdue,
   isOpen,
+  knowsLostVolume,
   managesVolume,
   onGluster,
   ownVolume,
@@ -48,7 +49,7 @@ export function plan({ view, observed }: RoleInput<StorageSettings>): readonly S
   if (decision.driver === 'external') return endServers(observed);
   if (!onGluster(view))
     return [...folder(observed), ...planNfs(view, observed), ...installAhead(view, observed)];
-  if (knowsLostVolume(view, decision, observed))
+  if (knowsLostVolume(view, observed))
     return [commands.forgetVolume(), reloadVolume(view, 'it must forget the former volume')];
   const files = configOf(view);
   const daemon = [
@@ -72,13 +73,6 @@ export function plan({ view, observed }: RoleInput<StorageSettings>): readonly S
     ...endNfs(view, observed),
   ];
   return steps.length === 0 ? healByName(view, observed) : steps;
-}
-
-/** Whether glusterd still describes a volume whose only copy was on another node, and was given up. */
-function knowsLostVolume({ self }: View, { bricks }: StorageView, observed: Observed): boolean {
-  const volume = ownVolume(observed);
-  if (volume === 'unknown' || volume === 'absent' || volume.bricks.length !== 1) return false;
-  return bricks.length === 1 && volume.bricks.every((id) => id !== self && !bricks.includes(id));
 }
 
 /** After a move to an external file system. The files stay on the disk. */

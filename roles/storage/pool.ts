@@ -15,7 +15,9 @@ export function poolSteps(view: View, observed: Observed): Step[] {
   if (observed.answers['pool'] === undefined || volume === 'unknown') return [];
   const { known } = poolSeen(observed.answers['pool']);
   const nodes = carriersOf(view, 'storage').filter(({ record }) => record.id !== view.self);
-  const missing = nodes.filter((node) => canJoin(node) && !known.includes(nodeHostname(node.record.id)));
+  const missing = nodes.filter(
+    (node) => canJoin(view, node) && !known.includes(nodeHostname(node.record.id)),
+  );
   const holders = volume === 'absent' ? [] : volume.bricks;
   const needed = [...nodes.map(({ record }) => record.id), ...holders, ...(view.storage?.bricks ?? [])];
   const unneeded = known.filter((peer) => !needed.some((id) => nodeHostname(id) === peer));
@@ -25,7 +27,11 @@ export function poolSteps(view: View, observed: Observed): Step[] {
   ];
 }
 
-/** A node that does not answer would only delay the command. */
-function canJoin({ verdict, facts }: NodeView): boolean {
-  return verdict === 'alive' && facts?.details?.storage?.['glusterd'] === 'runs';
+/**
+ * Whether a node can be added to the pool. One that does not answer would only delay the command. One that follows an older
+ * decision may still know a volume that was given up. The servers would then reject each other permanently.
+ */
+export function canJoin({ storage }: View, { verdict, facts }: NodeView): boolean {
+  const said = facts?.details?.storage;
+  return verdict === 'alive' && said?.['glusterd'] === 'runs' && said['epoch'] === String(storage?.epoch);
 }
