@@ -27,7 +27,7 @@ function factsWith({ facts }: NodeView, details: Details): NonNullable<NodeView[
   return { ...facts, details: { ...facts.details, node: details } };
 }
 
-const free: Details = { glusterd: 'runs', part: 'free' };
+const free: Details = { glusterd: 'runs', part: 'free', epoch: '3' };
 const holding = (...bricks: readonly number[]): Details => {
   return {
     glusterd: 'runs',
