@@ -2,6 +2,7 @@ import { redirectHeader } from '../model/apache-snippet.ts';
 import { againHeader, hit, passed, versionHeader } from '../model/cacheable.ts';
 import { compressedTypes } from '../model/compressed-types.ts';
 import { type Slot, slotCount, slotLine, slotName } from '../model/slots.ts';
+import { testPagePath } from '../model/test-page.ts';
 import { healthHost, healthPath } from '../model/well-known.ts';
 import { countingRules } from './cache-counts.ts';
 import { canaryServer } from './canaries.ts';
@@ -42,6 +43,13 @@ const redirects = [
 const gradualReturn = '  default-server slowstart 10s';
 
 /**
+ * The agents' own requests leave no kept connection. A standby gets no others, so it keeps none to the machine that holds the
+ * shared address. After a power loss there, a request on such a connection would wait for `silenceMs`, and in the cache all
+ * requests for the same page would wait behind it.
+ */
+const closeAfterChecks = `  http-request set-header Connection close if { path ${healthPath} ${testPagePath} }`;
+
+/**
  * For requests that may be repeated. They use kept connections, and are sent again when no answer comes. `suffix`: see
  * `WebGroup`. A group does not check its servers again.
  */
@@ -54,7 +62,7 @@ export function webBackend(slots: readonly Slot[], suffix = ''): string[] {
     // 502: Apache could not connect to PHP. A 503 is not repeated: a page sent it, or PHP died on the page. The
     // result would be the same again.
     '  retry-on conn-failure empty-response 502',
-    ...(suffix === '' ? webChecks : []),
+    ...(suffix === '' ? [closeAfterChecks, ...webChecks] : []),
     gradualReturn,
     noTunnel,
     ...compression,

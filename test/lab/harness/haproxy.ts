@@ -107,6 +107,15 @@ export const cachesOn = async (balancer: LabMachine): Promise<string[]> =>
     .filter((server) => server.get('srv_port') === String(listen.cache) && ready(server))
     .map((server) => server.get('srv_addr') ?? '');
 
+/** How many idle connections a balancer keeps to web servers. */
+export async function keptConnectionsOf(balancer: LabMachine): Promise<number> {
+  const [head = [], ...servers] = (await query(balancer, RUNTIME, 'show servers conn web'))
+    .trim()
+    .split('\n')
+    .map((line) => line.replace(/^# /, '').split(' '));
+  return servers.reduce((sum, cells) => sum + Number(cells[head.indexOf('idle_cur')]), 0);
+}
+
 /** Waits until every balancer sends requests to exactly these machines. */
 export async function waitForRosters(
   balancers: readonly LabMachine[],

@@ -1,5 +1,7 @@
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { testPagePath } from '../../../../roles/model/test-page.ts';
 import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
+import { keptConnectionsOf } from '../../harness/haproxy.ts';
 import { type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { clusterOf } from '../../harness/join.ts';
 import { type Load, startLoad } from '../../harness/load.ts';
@@ -30,6 +32,17 @@ beforeEach(async () => {
 });
 
 afterAll(() => lab.close());
+
+// It comes first, while the standby has had no visitors. A kept connection to a holder without power would delay its pages.
+test('the checks of the agents leave a standby no connection to a web server', async () => {
+  const standby = lab.machine(holder.name === 'b1' ? 'b2' : 'b1');
+  const keptAfter = async (path: string): Promise<number> => {
+    await (await fetch(`http://${standby.address}${path}`)).text();
+    return keptConnectionsOf(standby);
+  };
+  expect(await keptAfter(testPagePath)).toBe(0);
+  await expect.poll(() => keptAfter('/wait.php?ms=0')).toBeGreaterThan(0);
+});
 
 test('a request of half a minute gets its answer while the holder of the VIP is drained', async () => {
   const signal = AbortSignal.timeout(settleMs);
