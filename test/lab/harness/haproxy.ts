@@ -40,7 +40,7 @@ const ready = (server: ReadonlyMap<string, string>): boolean =>
 /** The backends with the web servers, for two kinds of requests. The backend of the caches does not count. */
 const WEB_BACKENDS: ReadonlySet<string> = new Set(['web', 'once']);
 
-/** The servers in the answer to `show servers state`, each as a map from column to value. */
+/** The servers in the answer to `show servers state` or `conn`, each as a map from column to value. */
 const serversIn = (answer: string): ReadonlyMap<string, string>[] => {
   const lines = answer.split('\n').filter((line) => line.includes(' '));
   const names = lines[0]?.replace(/^# /, '').split(' ') ?? [];
@@ -109,11 +109,8 @@ export const cachesOn = async (balancer: LabMachine): Promise<string[]> =>
 
 /** How many idle connections a balancer keeps to web servers. */
 export async function keptConnectionsOf(balancer: LabMachine): Promise<number> {
-  const [head = [], ...servers] = (await query(balancer, RUNTIME, 'show servers conn web'))
-    .trim()
-    .split('\n')
-    .map((line) => line.replace(/^# /, '').split(' '));
-  return servers.reduce((sum, cells) => sum + Number(cells[head.indexOf('idle_cur')]), 0);
+  const servers = serversIn(await query(balancer, RUNTIME, 'show servers conn web'));
+  return servers.reduce((sum, server) => sum + Number(server.get('idle_cur')), 0);
 }
 
 /** Waits until every balancer sends requests to exactly these machines. */
