@@ -48,6 +48,18 @@ export async function holdTable(machine: LabMachine, table: string): Promise<Hol
   return { release: () => connection.end() };
 }
 
+/**
+ * Locks all rows of a table, and the gaps between them. A replica then stops applying what it receives. Its agent ends no
+ * session of a reader for this, as it does for `holdTable`. Call it before the writes begin, to avoid a deadlock.
+ */
+export async function holdRows(machine: LabMachine, table: string): Promise<Hold> {
+  const connection = await openServer(machine);
+  await connection.query('SET TRANSACTION ISOLATION LEVEL REPEATABLE READ');
+  await connection.beginTransaction();
+  await connection.query(`SELECT COUNT(*) FROM ${table} LOCK IN SHARE MODE`);
+  return { release: () => connection.end() };
+}
+
 /** Starts a write that does not end. The server cannot be made read-only until it is released. */
 export async function holdWrites(machine: LabMachine): Promise<Hold> {
   const connection = await openServer(machine);

@@ -5,6 +5,7 @@ import { DbCluster, moveMs, settleMs, summaryOf } from '../../harness/db-cluster
 import {
   databaseDecisionOn,
   type Hold,
+  holdRows,
   holdTable,
   holdWrites,
   queryServer,
@@ -120,8 +121,8 @@ describe('the databases of three machines', () => {
   test('a late replica gets no reads until it has caught up', async () => {
     const primary = await stage.movePrimaryOffB1();
     const late = stage.otherThan(primary);
-    const [reading, writing] = [await stage.startReads(), await stage.startWrites(late)];
-    const hold = await holdTable(late, 'shop.ledger');
+    const hold = await holdRows(late, 'shop.ledger');
+    const [reading, writing] = [await stage.startReads(), await stage.startWrites(b1)];
     const often = { deadlineMs: settleMs, everyMs: 20 };
     await eventually(
       'the replica is over the limit',
