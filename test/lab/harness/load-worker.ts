@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
 import { type Outcome, reportOf } from './load-report.ts';
 import { closeConnections, requestAsBrowser } from './load-request.ts';
@@ -33,8 +33,13 @@ parentPort?.once('message', () => {
 });
 // Only the clock decides how many requests are due, so a slow server gets the same load as a fast one.
 while (!stop.signal.aborted) {
-  while (!stop.signal.aborted && sent < dueBy(elapsedMs(), settings.requestsPerSecond)) sendRequest();
-  await pause(TICK_MS);
+  if (sent < dueBy(elapsedMs(), settings.requestsPerSecond)) {
+    sendRequest();
+    // A sender that is behind its schedule must still serve its connections. Otherwise the server closes them.
+    await nextTurn();
+  } else {
+    await pause(TICK_MS);
+  }
 }
 await Promise.all(openRequests);
 post({ report: reportOf(outcomes, elapsedMs(), startedAt) });

@@ -138,6 +138,13 @@ describe('the load', () => {
     expect(report.repeated).toBeGreaterThan(0);
   });
 
+  test('reads answers and can be stopped while it is behind its schedule', async ({ onTestFinished }) => {
+    const running = startLoad({ url: await serve(() => 200), requestsPerSecond: 1e9, timeoutMs: 60_000 });
+    onTestFinished(() => running.abandon());
+    await enough();
+    expect((await running.stop()).ok).toBeGreaterThanOrEqual(60);
+  });
+
   test('reports a refused connection', async () => {
     const report = await load('http://127.0.0.1:9/');
     expect(report.ok).toBe(0);
