@@ -15,7 +15,7 @@ import { clusterOf } from '../../harness/join.ts';
 import { balancersAndOthers, muster } from '../../harness/operator.ts';
 import { type CertificateFiles, ownCertificate } from '../../harness/own-certificate.ts';
 import { redirectOf, securePage, shownCertificate } from '../../harness/secure-page.ts';
-import { vip, visitsPerSecond } from '../../harness/visitors.ts';
+import { vip } from '../../harness/visitors.ts';
 
 const settleMs = 90_000;
 
@@ -109,8 +109,7 @@ describe('https', () => {
     const load = startLoad({
       url: `https://${vip}/`,
       host: own,
-      // Half the usual rate: a request that finds no free connection costs a TLS handshake on both sides.
-      requestsPerSecond: Math.ceil(visitsPerSecond() / 2),
+      requestsPerSecond: 100,
       postShare: 0.2,
       timeoutMs: 20_000,
     });
