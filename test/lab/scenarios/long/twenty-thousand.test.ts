@@ -5,13 +5,14 @@ import { processOf, recordRosters, waitForRosters } from '../../harness/haproxy.
 import { type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { clusterOf, join, tokenOn } from '../../harness/join.ts';
 import { balancersAndOthers, muster, onlyDrained } from '../../harness/operator.ts';
-import { putSlowPage, startVisitors, vip } from '../../harness/visitors.ts';
+import { putSlowPage, startVisitors, vip, visitsPerSecond } from '../../harness/visitors.ts';
 
 const settleMs = 90_000;
-const awayMs = 60_000;
 /** The pause after each change, to see late failures. */
 const restMs = 10_000;
 const leastRequests = 20_000;
+/** How long the visitors need for these requests on this host. One more pause covers the start of their thread. */
+const loadMs = (): number => (leastRequests / visitsPerSecond()) * 1_000 + restMs;
 
 describe('no request of twenty thousand fails', () => {
   let lab: Lab;
@@ -33,8 +34,8 @@ describe('no request of twenty thousand fails', () => {
     const web = others[0] ?? b4;
     const livesBefore = await Promise.all(balancers.map(processOf));
     const load = startVisitors();
-    const begunMs = performance.now();
-    while (performance.now() - begunMs < (leastRequests / 200) * 1_000) {
+    const endMs = performance.now() + loadMs();
+    while (performance.now() < endMs) {
       await Promise.all([join(b4, await tokenOn(b1)), putSlowPage(b4)]);
       await waitForStatus(lab.machines, allHealthy(4), settleMs);
       await waitForRosters(balancers, lab.machines, settleMs);
@@ -59,6 +60,8 @@ describe('no request of twenty thousand fails', () => {
     const { balancers } = await balancersAndOthers(three, settleMs);
     const load = startVisitors();
     const rosters = recordRosters(balancers);
+    // Agents are away four times: for a minute, or longer if the visitors need it.
+    const awayMs = Math.max(60_000, loadMs() / 4);
     for (const away of [...three.map((machine) => [machine]), three]) {
       await Promise.all(away.map((machine) => machine.exec(['systemctl', 'kill', '-s', 'KILL', 'muster'])));
       await Promise.all(away.map((machine) => machine.exec(['systemctl', 'stop', 'muster'])));
