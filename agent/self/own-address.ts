@@ -100,9 +100,12 @@ export class AddressKeeper {
     if (holder !== undefined) throw takenBy(address, holder.name);
     if (this.#sharedAddresses().includes(address)) throw takenBy(address, 'the cluster, as a shared address');
     if (address === before) return `${name} already uses the address ${address}`;
-    await this.#save(address);
+    const moved = { ...this.#config, address };
+    await writeNodeConfig(this.#parts.files, moved);
     const sentence = `the address of ${name} changes from ${before} to ${address}`;
     await this.#tell('info', 'node.address-set', `${sentence} (by the operator)`);
+    // This comes last, because `watch` then restarts the agent. The API does not wait for a slow disk when it closes.
+    this.#config = moved;
     return sentence;
   }
 

@@ -178,6 +178,17 @@ describe('while the agent runs, the address', () => {
     expect([await machine.written(), machine.events]).toEqual(['10.78.0.11', ['node.address-set']]);
   });
 
+  it('changes only when the operator gets the answer, also on a slow disk', async () => {
+    machine.journal.tell = () => machine.clock.sleep(5_000);
+    const keeper = machine.keeper();
+    const watching = watch(keeper);
+    machine.has(linkWith('eth0', '10.77.0.11/24'), linkWith('eth1', '10.78.0.11/24'));
+    const moving = keeper.move('10.78.0.11');
+    expect(await machine.after(4_000, watching)).toBe('pending');
+    expect(await machine.after(2_000, watching)).toContain('to 10.78.0.11');
+    expect(await moving).toContain('to 10.78.0.11');
+  });
+
   it('is not watched after the agent has stopped', async () => {
     const stop = new AbortController();
     const watching = machine.keeper().watch(stop.signal, () => undefined);
