@@ -40,8 +40,18 @@ const drill = (on: LabMachine, ...words: string[]): ReturnType<LabMachine['exec'
 
 /** Whether a machine reaches the agent of another one. */
 async function reaches(from: LabMachine, { address }: LabMachine): Promise<boolean> {
-  const asked = ['curl', '--insecure', '--connect-timeout', '2', `https://${address}:7701/healthz`];
+  // A drill also drops the packets of open connections, so the limit is for the whole request.
+  const asked = ['curl', '--insecure', '--max-time', '2', `https://${address}:7701/healthz`];
   return (await from.exec(asked, { reject: false })).exitCode === 0;
+}
+
+const hasDrillRules = async (machine: LabMachine): Promise<boolean> =>
+  (await machine.exec(['nft', 'list', 'tables'])).stdout.includes('drill');
+
+/** Waits for the rules, because a request on a busy host can fail without them. */
+async function untilB3IsCutOff(): Promise<void> {
+  await eventually('b3 has the rules of a drill', () => hasDrillRules(b3), { deadlineMs: settleMs });
+  expect(await reaches(b1, b3)).toBe(false);
 }
 
 // b1 has the shared address and the primary at first. All nodes together have every role.
@@ -83,13 +93,14 @@ test.each([
 test('the kernel ends a drill when the agents are frozen, and no second drill starts meanwhile', async () => {
   await untilWhole();
   const drilling = drill(b1, 'b3', '--seconds', '30', '--max-wait', '120');
-  await eventually('b3 is cut off', async () => !(await reaches(b1, b3)), { deadlineMs: settleMs });
+  await untilB3IsCutOff();
   await signalService(b3, 'muster', 'STOP');
   expect(await drill(b1, 'b2')).toMatchObject({
     exitCode: 1,
     stderr: expect.stringMatching(/not drilled|not started/),
   });
   await eventually('b3 is back', () => reaches(b3, b1), { deadlineMs: settleMs });
+  expect(await hasDrillRules(b3), 'the agent has not ended the drill').toBe(true);
   await signalService(b3, 'muster', 'CONT');
   await drilling;
 });
@@ -106,11 +117,9 @@ test('a drill ends early when visitors wait longer than the limit', async () => 
 test('an interrupt ends a drill, and removes its application', async () => {
   await untilWhole();
   const drilling = drill(b1, 'b3', '--seconds', '120', '--max-wait', '120');
-  await eventually('b3 is cut off', async () => !(await reaches(b1, b3)), { deadlineMs: settleMs });
+  await untilB3IsCutOff();
   await b1.exec(['pkill', '--signal', 'INT', '--newest', '--full', 'drill --yes']);
   expect(await drilling).toMatchObject({ exitCode: 130 });
   expect((await muster(b1, 'app', 'ls')).stdout).not.toContain('drill');
-  const hasEnded = async (): Promise<boolean> =>
-    !(await b3.exec(['nft', 'list', 'tables'])).stdout.includes('drill');
-  await eventually('the rules are gone', hasEnded, { deadlineMs: 30_000 });
+  await eventually('the rules are gone', async () => !(await hasDrillRules(b3)), { deadlineMs: 30_000 });
 });
