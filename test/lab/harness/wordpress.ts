@@ -73,10 +73,10 @@ async function shell(machine: LabMachine, commands: string): Promise<void> {
 export async function setUp(page: Page, title: string): Promise<void> {
   page.setDefaultTimeout(pageMs);
   await open(page, '/');
+  // The page suggests a password after its password check has loaded, and moves the focus there. Typing must not start earlier.
+  await page.waitForFunction(`document.querySelector('#pass1').value !== ''`);
   await page.fill('#weblog_title', title);
   await page.fill('#user_login', anna.name);
-  // The page suggests a password after its password check has loaded.
-  await page.waitForFunction(`document.querySelector('#pass1').value !== ''`);
   await page.fill('#pass1', anna.password);
   await page.fill('#admin_email', `${anna.name}@${blogHost}`);
   await page.click('#submit');
