@@ -40,8 +40,9 @@ export async function serveLocal(app: App, where: LocalPlace): Promise<Listener>
   const { path, files, onError } = where;
   await files.makeDirectory(dirname(path), { mode: 0o755 });
   await removeStale(path, files);
-  // Only root can connect, and a slow disk needs minutes for an archive. So a request has no time limit.
-  const server = createHttpServer({ ...limits, requestTimeout: 0 }, listenerOf(app));
+  // Only root can connect, so a request has no time limit. A slow disk needs minutes for an archive, and an overloaded
+  // machine needs seconds for the headers.
+  const server = createHttpServer({ ...limits, headersTimeout: 0, requestTimeout: 0 }, listenerOf(app));
   const listen = (): void => {
     // The socket is created within this call. With this umask only its owner can open it, from the first moment on.
     const before = process.umask(0o177);

@@ -124,6 +124,20 @@ test('the socket file of a crashed agent is replaced', async () => {
   expect((await send(httpRequest, { socketPath: path, path: '/healthz' })).status).toBe(200);
 });
 
+test('a slow client is refused on the network, and answered on the local socket', async () => {
+  await local();
+  const { port } = await secure(await certificatesOf(authority));
+  const onSocket = connect(path);
+  const answer = text(onSocket);
+  const onNetwork = connectTls({ host: '127.0.0.1', port, rejectUnauthorized: false });
+  for (const client of [onSocket, onNetwork]) client.write('GET /healthz HTTP/1.1\r\n');
+
+  expect(await text(onNetwork)).toMatch(/^HTTP\/1\.1 408 /);
+  onSocket.write('host: x\r\nconnection: close\r\n\r\n');
+
+  expect(await answer).toMatch(/^HTTP\/1\.1 200 /);
+});
+
 test('a second agent is refused, and the first continues', async () => {
   await local();
 
