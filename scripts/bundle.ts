@@ -29,7 +29,7 @@ export async function bundle(
     banner: {
       js: "import { createRequire as musterRequire } from 'node:module';const require = musterRequire(import.meta.url);",
     },
-    plugins: [httpWithoutGetters, mysqlWithoutTables],
+    plugins: [httpWithoutGetters, mysqlWithoutTables, xsalsaWithoutWasm],
     metafile: true,
     logLevel: 'warning',
   });
@@ -105,5 +105,20 @@ const mysqlWithoutTables: Plugin = {
     const namespace = 'mysql-without-tables';
     bundling.onResolve({ filter: /^(aws-ssl-profiles|iconv-lite)$/ }, ({ path }) => ({ path, namespace }));
     bundling.onLoad({ filter: /./, namespace }, ({ path }) => ({ contents: contents[path] ?? '' }));
+  },
+};
+
+/**
+ * libp2p's private network encrypts with xsalsa20 1.2.0, whose WebAssembly ends the agent. It keeps 128 bytes for each
+ * connection that was ever opened, also by a stranger. After about 5,100 of them, or one write of 640 KiB, its memory
+ * grows. From then on it grows with almost every write, until it throws. Without that module, the library uses its own
+ * JavaScript, which gives the same bytes.
+ */
+const xsalsaWithoutWasm: Plugin = {
+  name: 'xsalsa-without-wasm',
+  setup(bundling) {
+    bundling.onLoad({ filter: /\/xsalsa20\/xsalsa20\.js$/ }, () => ({
+      contents: 'module.exports = () => undefined;',
+    }));
   },
 };

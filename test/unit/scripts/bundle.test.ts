@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -32,5 +33,38 @@ describe('a bundle', () => {
   ])('can use node:http without loading fetch: %s', async (line) => {
     const loaded = "process.moduleLoadList.filter((name) => name.includes('undici')).length";
     expect(await outputOf(line, `console.log(typeof createServer, ${loaded});`)).toBe('function 0');
+  });
+});
+
+describe('the cipher of the private network in a bundle', () => {
+  const library = createRequire(import.meta.resolve('@libp2p/pnet')).resolve('xsalsa20');
+  const start = [
+    `import xsalsa20 from ${JSON.stringify(library)};`,
+    'const cipher = () => xsalsa20(Buffer.alloc(24, 1), Buffer.alloc(32, 2));',
+  ];
+
+  it.each([
+    ['many other connections', 'for (let count = 0; count < 20_000; count += 1) cipher();'],
+    ['a message of 1 MiB', 'cipher().update(Buffer.alloc(2 ** 20));'],
+  ])('continues on two connections after %s', async (_, line) => {
+    const output = await outputOf(
+      ...start,
+      'const two = [cipher(), cipher()];',
+      line,
+      'for (let count = 0; count < 2_000; count += 1) two[count % 2].update(Buffer.alloc(100));',
+      "console.log('continues');",
+    );
+    expect(output).toBe('continues');
+  });
+
+  it('encrypts like the unchanged library, which former builds use', async () => {
+    const lines = [
+      ...start,
+      'const stream = cipher();',
+      'for (const bytes of [1, 62, 1, 64, 65, 63, 200, 20_000, 7])',
+      "  console.log(Buffer.from(stream.update(Buffer.alloc(bytes, 3))).toString('base64'));",
+    ];
+    const unchanged = await run(process.execPath, ['--input-type=module', '--eval', lines.join('\n')]);
+    expect(await outputOf(...lines)).toBe(unchanged.stdout.trim());
   });
 });
