@@ -1,7 +1,7 @@
 import type { NodeId } from '../../roles/model/node.ts';
 import type { Random } from '../../roles/model/ports.ts';
 import type { Finding } from './detector-rules.ts';
-import { dialled, dialSooner, type OverlayState, planOverlay, startOverlay } from './overlay.ts';
+import { dialSooner, type OverlayState, planOverlay, startOverlay } from './overlay.ts';
 import type { Transport } from './transport.ts';
 
 export interface OverlayParts {
@@ -58,11 +58,7 @@ export class Overlay {
   /** Never rejects: a node that cannot be reached is dialled again later. */
   async #dial(node: NodeId): Promise<void> {
     this.#dialling.add(node);
-    const connected = await this.#parts.transport.connect(node).then(
-      () => true,
-      () => false,
-    );
+    await this.#parts.transport.connect(node).catch(() => undefined);
     this.#dialling.delete(node);
-    this.#state = dialled(this.#state, node, connected);
   }
 }

@@ -16,6 +16,12 @@ const retrySilentMs = 1_000;
 const mostRetryMs = 8_000;
 const retryJitter = 0.25;
 /**
+ * A dial has succeeded when the node is connected this long after its start. The end of the handshake does not show it:
+ * the other node checks the caller's key only after the last message, and then resets the connection. Twice the time
+ * limit of a dial (libp2p/node.ts).
+ */
+const succeededAfterMs = 8_000;
+/**
  * Pause before an extra dial, although there are enough connections. Extra dials connect groups of nodes that are
  * separate from each other. The pause is short after a start and after the return of a node, when separate groups are
  * likely.
@@ -40,7 +46,8 @@ export interface OverlayPeer {
 }
 
 interface DialRecord {
-  readonly failures: number;
+  /** Dials in a row that have not succeeded, the last one included. */
+  readonly attempts: number;
   readonly lastMs: number;
   /** Between 1 - jitter and 1 + jitter, so that nodes that fail together are not dialled again together. */
   readonly jitter: number;
@@ -113,7 +120,7 @@ export function planOverlay(
   const mine = peers.filter((peer) => peer.connected && self < peer.id).map(({ id }) => id);
   return {
     state: {
-      dials: withDials(dialsOf(state, peers), dial, nowMs, random),
+      dials: withDials(openDials(state, peers, nowMs), dial, nowMs, random),
       extraDialAtMs,
       extraPauseMs,
       isolatedSinceMs,
@@ -121,15 +128,6 @@ export function planOverlay(
     dial: dial.map(({ id }) => id),
     close: open > mostConnections ? mine.slice(Math.floor(random.next() * mine.length)).slice(0, 1) : [],
   };
-}
-
-/** Records the result of a dial. */
-export function dialled(state: OverlayState, node: NodeId, connected: boolean): OverlayState {
-  const dials = new Map(state.dials);
-  const record = dials.get(node);
-  if (connected || record === undefined) dials.delete(node);
-  else dials.set(node, { ...record, failures: record.failures + 1 });
-  return { ...state, dials };
 }
 
 /** Selects nodes that are heard first, otherwise at random. */
@@ -143,16 +141,24 @@ function choosePeers(due: readonly OverlayPeer[], count: number, random: Random)
 
 function isDue(record: DialRecord | undefined, heard: boolean, nowMs: number): boolean {
   if (record === undefined) return true;
-  const { failures, lastMs, jitter } = record;
-  const pauseMs = heard ? retryHeardMs : Math.min(mostRetryMs, retrySilentMs * 2 ** (failures - 1));
+  const { attempts, lastMs, jitter } = record;
+  const pauseMs = heard ? retryHeardMs : Math.min(mostRetryMs, retrySilentMs * 2 ** (attempts - 1));
   return nowMs - lastMs >= pauseMs * jitter;
 }
 
-/** Removes the records of nodes that are no longer peers. */
-function dialsOf({ dials }: OverlayState, peers: readonly OverlayPeer[]): ReadonlyMap<NodeId, DialRecord> {
-  if (dials.size <= peers.length) return dials;
-  const ids = new Set(peers.map(({ id }) => id));
-  return new Map([...dials].filter(([id]) => ids.has(id)));
+/** Removes the records of dials that have succeeded, and of nodes that are no longer peers. */
+function openDials(
+  { dials }: OverlayState,
+  peers: readonly OverlayPeer[],
+  nowMs: number,
+): ReadonlyMap<NodeId, DialRecord> {
+  const open = new Map<NodeId, DialRecord>();
+  for (const { id, connected } of peers) {
+    const record = dials.get(id);
+    if (record !== undefined && !(connected && nowMs - record.lastMs >= succeededAfterMs))
+      open.set(id, record);
+  }
+  return open;
 }
 
 /** Records the dials, so that these nodes are not dialled again for a while. */
@@ -164,9 +170,9 @@ function withDials(
 ): ReadonlyMap<NodeId, DialRecord> {
   const dials = new Map(before);
   for (const { id, heard } of dial) {
-    const failures = heard ? 0 : (before.get(id)?.failures ?? 0);
+    const attempts = 1 + (heard ? 0 : (before.get(id)?.attempts ?? 0));
     const jitter = 1 + retryJitter * (2 * random.next() - 1);
-    dials.set(id, { failures, lastMs: nowMs, jitter });
+    dials.set(id, { attempts, lastMs: nowMs, jitter });
   }
   return dials;
 }

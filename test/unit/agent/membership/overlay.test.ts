@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import {
-  dialled,
   dialSooner,
   type OverlayPeer,
   type OverlayPlan,
@@ -29,6 +28,13 @@ function plan(
   self = idOf(0),
 ): OverlayPlan {
   return planOverlay(state, self, all, nowMs, seededRandom(1));
+}
+
+/** The last of four dials to a silent node began at 0 ms. */
+function afterFourFailures(): OverlayState {
+  let state = startOverlay(-30_000);
+  for (const nowMs of [-30_000, -20_000, -10_000, 0]) state = plan(peers(1, 0, false), nowMs, state).state;
+  return state;
 }
 
 describe('the overlay', () => {
@@ -83,7 +89,6 @@ describe('the overlay', () => {
       if (step.dial.length === 0) continue;
       pauses.push(nowMs - lastMs);
       lastMs = nowMs;
-      state = dialled(state, idOf(1), false);
     }
     expect(pauses[1]).toBeLessThanOrEqual(1_375);
     expect(Math.max(...pauses)).toBeGreaterThan(5_500);
@@ -91,11 +96,20 @@ describe('the overlay', () => {
   });
 
   it('soon dials a node that is heard again, even after many failures', () => {
-    const silent = plan(peers(1, 0, false));
-    let state = silent.state;
-    for (let failures = 0; failures < 4; failures += 1) state = dialled(state, idOf(1), false);
+    const state = afterFourFailures();
     expect(plan(peers(1, 0, false), 2_000, state).dial).toEqual([]);
     expect(plan(peers(1, 0), 2_000, state).dial).toEqual([idOf(1)]);
+  });
+
+  it.each([
+    { connectedMs: 125, dials: 0 },
+    { connectedMs: 5_000, dials: 0 },
+    { connectedMs: 8_000, dials: 2 },
+  ])('dials $dials times in 2 s after a connection of $connectedMs ms', ({ connectedMs, dials }) => {
+    const { state } = plan(peers(1, 1, false), connectedMs, afterFourFailures());
+    const first = plan(peers(1, 0, false), connectedMs + 125, state);
+    const second = plan(peers(1, 0, false), connectedMs + 1_500, first.state);
+    expect([...first.dial, ...second.dial]).toHaveLength(dials);
   });
 
   it('forgets the dials to removed nodes', () => {
