@@ -3,6 +3,7 @@ import { DEFAULT_SHAPE, up } from '../commands/up.ts';
 import { withLock } from '../core/lock.ts';
 import { LabProblem } from '../core/problem.ts';
 import type { Shape } from '../core/shape.ts';
+import { crashesOf } from './crashes.ts';
 import { type LabMachine, machineOf } from './machine.ts';
 
 /** The machines of a test. */
@@ -23,7 +24,7 @@ export interface LabOptions {
 export interface Lab extends AsyncDisposable {
   readonly machines: readonly LabMachine[];
   machine(name: string): LabMachine;
-  /** Removes the lab. */
+  /** Removes the lab. Throws afterwards if an agent has crashed on a machine that still ran. */
   close(): Promise<void>;
 }
 
@@ -34,14 +35,14 @@ const treeOf = (options: LabOptions): 'bare' | 'curl' | 'full' => {
 
 let isOpen = false;
 
-const close = async (): Promise<void> => {
+const remove = async (): Promise<void> => {
   await withLock(clear);
   isOpen = false;
 };
 
 /** Removes the lab if this process opened it and has not closed it. A lab that somebody else started stays. */
 export const closeOwnLab = async (): Promise<void> => {
-  if (isOpen) await close();
+  if (isOpen) await remove();
 };
 
 /** Boots machines. Several tests can use them one after another. */
@@ -58,6 +59,11 @@ export const openLab = async (options: LabOptions): Promise<Lab> => {
   );
   isOpen = true;
   const machines = state.machines.map(({ name, address }) => machineOf(name, address));
+  const close = async (): Promise<void> => {
+    const crashes = await crashesOf(machines);
+    await remove();
+    if (crashes.length > 0) throw new Error(`An agent has crashed:\n${crashes.join('\n')}`);
+  };
   return {
     machines,
     machine: (name) => {
