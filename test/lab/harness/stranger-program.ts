@@ -10,6 +10,12 @@ export type Task =
   | { readonly kind: 'scan'; readonly host: string; readonly ports: readonly number[] }
   | { readonly kind: 'garbage'; readonly host: string; readonly times: number }
   | {
+      readonly kind: 'handshakes';
+      readonly host: string;
+      readonly times: number;
+      readonly from: readonly string[];
+    }
+  | {
       readonly kind: 'replay';
       readonly host: string;
       readonly port: number;
@@ -31,6 +37,10 @@ const MOST_GARBAGE_BYTES = 20_000;
 const MOST_DATAGRAM_BYTES = 1_400;
 /** How long to wait for an answer before the connection is closed. */
 const ANSWER_MS = 200;
+/** Each side of a gossip connection first sends a nonce of this length. It needs no key for that. */
+const NONCE_BYTES = 24;
+/** A node accepts 20 connections a second from one address. */
+const BETWEEN_HANDSHAKES_MS = 50;
 
 const opens = (host: string, port: number): Promise<boolean> =>
   new Promise((resolve) => {
@@ -95,6 +105,29 @@ const garbage = async (host: string, times: number): Promise<number> => {
   return times;
 };
 
+/** Whether the node answers a nonce with its own. */
+const exchangesNonces = (host: string, localAddress: string): Promise<boolean> =>
+  new Promise((resolve) => {
+    const socket = createConnection({ host, port: GOSSIP, localAddress, timeout: CONNECT_TIMEOUT_MS });
+    socket.on('error', () => undefined);
+    socket.on('timeout', () => socket.destroy());
+    socket.on('data', () => socket.end());
+    socket.on('close', () => resolve(socket.bytesRead >= NONCE_BYTES));
+    socket.write(randomBytes(NONCE_BYTES));
+  });
+
+const handshakes = async ({ host, times, from }: Extract<Task, { kind: 'handshakes' }>): Promise<number> => {
+  let answered = 0;
+  const repeatFrom = async (address: string): Promise<void> => {
+    for (let tries = 0; answered < times && tries < times; tries += 1) {
+      if (await exchangesNonces(host, address)) answered += 1;
+      await pause(BETWEEN_HANDSHAKES_MS);
+    }
+  };
+  await Promise.all(from.map(repeatFrom));
+  return answered;
+};
+
 const replay = async (task: Extract<Task, { kind: 'replay' }>): Promise<number> => {
   const { host, port, from } = task;
   const decoded = (texts: readonly string[]): Buffer[] => texts.map((one) => Buffer.from(one, 'base64'));
@@ -110,6 +143,8 @@ const run = async (task: Task): Promise<unknown> => {
       return scan(task.host, task.ports);
     case 'garbage':
       return garbage(task.host, task.times);
+    case 'handshakes':
+      return handshakes(task);
     case 'replay':
       return replay(task);
   }

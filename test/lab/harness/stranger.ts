@@ -16,6 +16,8 @@ export interface Stranger {
   scan(host: string, ports: readonly number[]): Promise<readonly number[]>;
   /** Sends random data to all ports that muster opens for other nodes. */
   garbage(host: string, times: number): Promise<void>;
+  /** Begins gossip handshakes from these addresses of its machine, until `times` were answered. Returns how many were. */
+  handshakes(host: string, times: number, from: readonly string[]): Promise<number>;
   /** Sends recorded traffic again, from its own address or from `from`. */
   replay(host: string, port: number, recorded: Payloads, from?: string): Promise<void>;
 }
@@ -25,6 +27,7 @@ const strangerBy = (send: (task: Task) => Promise<string>): Stranger => ({
   garbage: async (host, times) => {
     await send({ kind: 'garbage', host, times });
   },
+  handshakes: async (host, times, from) => Number(await send({ kind: 'handshakes', host, times, from })),
   replay: async (host, port, recorded, from) => {
     const base64 = (all: readonly Buffer[]): string[] => all.map((one) => one.toString('base64'));
     const task = {
