@@ -42,7 +42,10 @@ export async function installEmulated(machine: LabMachine): Promise<void> {
   await repeat(machine, [installer]);
 }
 
-/** Joins an emulated machine to the cluster of a node. It gets none of these roles. */
+/**
+ * Joins an emulated machine to the cluster of a node, and forbids these roles. The leader assigns roles at the admission,
+ * so the machine keeps one that no other node provides, such as `db` after `installEmulated`.
+ */
 export async function joinEmulated(
   machine: LabMachine,
   node: LabMachine,
