@@ -1,4 +1,4 @@
-import { copyFile } from 'node:fs/promises';
+import { copyFile, readFile } from 'node:fs/promises';
 import http from 'node:http';
 import { join } from 'node:path';
 import { build, type Plugin } from 'esbuild';
@@ -29,7 +29,7 @@ export async function bundle(
     banner: {
       js: "import { createRequire as musterRequire } from 'node:module';const require = musterRequire(import.meta.url);",
     },
-    plugins: [httpWithoutGetters, mysqlWithoutTables, xsalsaWithoutWasm],
+    plugins: [httpWithoutGetters, mysqlWithoutTables, xsalsaWithoutWasm, boundedLengthPrefix],
     metafile: true,
     logLevel: 'warning',
   });
@@ -119,6 +119,24 @@ const xsalsaWithoutWasm: Plugin = {
   setup(bundling) {
     bundling.onLoad({ filter: /\/xsalsa20\/xsalsa20\.js$/ }, () => ({
       contents: 'module.exports = () => undefined;',
+    }));
+  },
+};
+
+/**
+ * `lpStream` of @libp2p/utils 7.4.1 reads a length byte by byte until it can decode it. A varint has at most 8 bytes, so
+ * one that is longer never ends, and each byte costs 100 bytes of heap. One in 256 connections with random data begins
+ * like this, and needs no key.
+ */
+const boundedLengthPrefix: Plugin = {
+  name: 'bounded-length-prefix',
+  setup(bundling) {
+    const incomplete = 'err instanceof RangeError';
+    bundling.onLoad({ filter: /\/@libp2p\/utils\/dist\/src\/stream-utils\.js$/ }, async ({ path }) => ({
+      contents: (await readFile(path, 'utf8')).replace(
+        incomplete,
+        `${incomplete} && lengthBuffer.byteLength < 8`,
+      ),
     }));
   },
 };

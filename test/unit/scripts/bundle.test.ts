@@ -3,6 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { bundle } from '../../../scripts/bundle.ts';
@@ -66,5 +67,24 @@ describe('the cipher of the private network in a bundle', () => {
     ];
     const unchanged = await run(process.execPath, ['--input-type=module', '--eval', lines.join('\n')]);
     expect(await outputOf(...lines)).toBe(unchanged.stdout.trim());
+  });
+});
+
+describe('a length prefix of libp2p in a bundle', () => {
+  it.each([
+    { bytes: '[0x82, 0x00, 1, 2]', result: '2 bytes' },
+    { bytes: 'Array(10_000).fill(0x80)', result: 'RangeError' },
+  ])('reads $bytes as $result', async ({ bytes, result }) => {
+    const output = await outputOf(
+      `import { lpStream, streamPair } from ${JSON.stringify(fileURLToPath(import.meta.resolve('@libp2p/utils')))};`,
+      'const [near, far] = await streamPair();',
+      'const read = lpStream(far, { maxDataLength: 1_024 }).read();',
+      "const result = read.then(({ byteLength }) => byteLength + ' bytes', ({ name }) => name);",
+      `near.send(Uint8Array.from(${bytes}));`,
+      'await near.close();',
+      'console.log(await result);',
+      'process.exit();',
+    );
+    expect(output).toBe(result);
   });
 });
