@@ -13,6 +13,7 @@ import { Problems } from '../runtime/problems.ts';
 import { limitConnections } from './connection-limit.ts';
 import { answerDeploy, type DeployRequestParts } from './deploy-request.ts';
 import { type Listener, limits, start } from './listener.ts';
+import { oneRequestAtATime } from './pipelining.ts';
 
 export interface DeployServerParts extends DeployRequestParts {
   readonly files: Files;
@@ -58,7 +59,7 @@ export async function serveDeploys(parts: DeployServerParts): Promise<void> {
         open = undefined;
       } else if (open === undefined) {
         const server = createServer({ ...limits, requestTimeout: 0, ...tls });
-        const answer: RequestListener = (...call) => void answerDeploy(parts, ...call);
+        const answer = oneRequestAtATime((...call) => void answerDeploy(parts, ...call));
         const listener = await listenOn(server, answer, (error) => void report(error));
         open = { server, listener };
       } else open.server.setSecureContext(tls);

@@ -2,6 +2,7 @@ import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
 import { MusterError, messageOf } from '../../roles/model/errors.ts';
 import { errorReport } from './answer.ts';
+import { oneRequestAtATime } from './pipelining.ts';
 
 /** A listening server of the API. */
 export interface Listener {
@@ -21,6 +22,8 @@ export const limits = {
   keepAliveTimeout: 5_000,
   /** How often Node.js checks the two timeouts above. */
   connectionsCheckingInterval: 1_000,
+  /** Node.js would answer such requests itself, without the limit of pipelining.ts. */
+  requireHostHeader: false,
 } as const;
 
 /** Far more than the nodes and dashboards of one cluster need, and far below the limit of open files. */
@@ -36,6 +39,11 @@ const graceMs = 1_000;
 function guard(server: Server, onError: (error: unknown) => void): void {
   server.maxConnections = maxConnections;
   server.on('error', onError);
+  // Node.js gives the same answer, but to any number of requests at once.
+  server.on(
+    'checkExpectation',
+    oneRequestAtATime((_, response) => void response.writeHead(417).end()),
+  );
   server.on('clientError', (error: NodeJS.ErrnoException, socket: Socket) => {
     if (!socket.writable || error.code === 'ECONNRESET') {
       socket.destroy();

@@ -9,6 +9,7 @@ import type { Journal } from '../runtime/journal.ts';
 import { startLoop } from '../runtime/loop.ts';
 import { Problems } from '../runtime/problems.ts';
 import { type Listener, limits, start } from './listener.ts';
+import { oneRequestAtATime } from './pipelining.ts';
 
 export interface MetricsServerParts {
   readonly clock: Clock;
@@ -64,7 +65,7 @@ export function metricsServer(
   { view, metrics }: Pick<MetricsServerParts, 'view' | 'metrics'>,
   clients: () => readonly string[],
 ): Server {
-  const server = createServer(limits, (request, response) => {
+  const answer = oneRequestAtATime((request, response) => {
     const now = view();
     if (request.url !== '/metrics' || now === undefined) {
       response.writeHead(now === undefined ? 503 : 404).end();
@@ -75,6 +76,7 @@ export function metricsServer(
       () => response.writeHead(500).end(),
     );
   });
+  const server = createServer(limits, answer);
   // Other machines do not even get an answer that says what listens here.
   server.prependListener('connection', (socket) => {
     if (!isClient(clients(), socket.remoteAddress ?? '')) socket.destroy();

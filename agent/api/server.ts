@@ -10,6 +10,7 @@ import type { Files } from '../../roles/model/ports.ts';
 import { isOpen } from '../host/await-agent.ts';
 import { endOf, limitConnections } from './connection-limit.ts';
 import { type Listener, limits, start } from './listener.ts';
+import { oneRequestAtATime } from './pipelining.ts';
 import type { App } from './router-parts.ts';
 
 export interface LocalPlace {
@@ -110,7 +111,7 @@ function listenerOf(app: App): RequestListener {
   const listener = getRequestListener((request, env) => app.fetch(request, env), {
     overrideGlobalObjects: false,
   });
-  return (request, response) => void listener(request, response);
+  return oneRequestAtATime((request, response) => void listener(request, response));
 }
 
 /** Removes the socket file that a crashed agent left behind. If an agent answers on it, the socket is in use. */

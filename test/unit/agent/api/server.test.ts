@@ -138,6 +138,23 @@ test('a slow client is refused on the network, and answered on the local socket'
   expect(await answer).toMatch(/^HTTP\/1\.1 200 /);
 });
 
+test('a client that sends hundreds of requests without reading is disconnected', async () => {
+  const { port } = await secure(await certificatesOf(authority));
+  const client = connectTls({ host: '127.0.0.1', port, rejectUnauthorized: false });
+  const request = 'GET /healthz HTTP/1.1\r\nhost: x\r\n\r\n';
+  let received = '';
+  client
+    .on('error', () => undefined)
+    .on('data', (bytes: Buffer) => {
+      received += bytes.toString();
+    });
+
+  client.write(request.repeat(300));
+
+  await new Promise((resolve) => client.once('close', resolve));
+  expect(received.split('HTTP/1.1 200 ').length).toBeLessThan(10);
+});
+
 test('a second agent is refused, and the first continues', async () => {
   await local();
 
