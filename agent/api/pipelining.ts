@@ -16,7 +16,7 @@ function count(socket: Socket, change: 1 | -1): number {
 const stopParsing = 2;
 
 /**
- * After `destroy`, Node.js still parses all that it has read: up to 2,500 requests, or 5 MiB of heap for each connection.
+ * After `destroy`, Node.js still parses all that it has read: about 2,500 small requests. Sixteen such connections filled the heap.
  * It has no documented way to prevent this. The payload has a fixed version of Node.js, and a test checks the effect.
  */
 function closeAtOnce(socket: Socket & { parser?: { onIncoming: () => number } | null }): void {
