@@ -24,7 +24,7 @@ export interface LabOptions {
 export interface Lab extends AsyncDisposable {
   readonly machines: readonly LabMachine[];
   machine(name: string): LabMachine;
-  /** Removes the lab. Throws afterwards if an agent has crashed on a machine that still ran. */
+  /** Removes the lab. Throws afterwards if an agent has crashed. */
   close(): Promise<void>;
 }
 
@@ -60,8 +60,7 @@ export const openLab = async (options: LabOptions): Promise<Lab> => {
   isOpen = true;
   const machines = state.machines.map(({ name, address }) => machineOf(name, address));
   const close = async (): Promise<void> => {
-    const crashes = await crashesOf(machines);
-    await remove();
+    const crashes = await crashesOf(isOpen ? machines : []).finally(remove);
     if (crashes.length > 0) throw new Error(`An agent has crashed:\n${crashes.join('\n')}`);
   };
   return {

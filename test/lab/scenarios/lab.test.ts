@@ -152,3 +152,26 @@ describe('the lab', () => {
     expect(await traces()).toEqual(before);
   });
 });
+
+test('close reports the crash of an agent, also on a machine that is off or frozen', async () => {
+  const before = await traces();
+  const lab = await openLab({ machines: 3, bare: true });
+  const agents = { b1: 'echo Node.js v24.0.0; exit 1', b2: 'kill -SEGV 0', b3: 'kill -KILL 0' };
+  for (const [name, script] of Object.entries(agents)) {
+    const machine = lab.machine(name);
+    await machine.exec(['systemd-run', '--unit=muster', '--wait', 'sh', '-c', script], { reject: false });
+    await eventually(
+      `the journal of ${name} has the end of the agent`,
+      async () => (await machine.exec(['journalctl', '--unit=muster'])).stdout.includes('Failed with result'),
+      { deadlineMs: 30_000 },
+    );
+  }
+  await lab.machine('b1').kill();
+  await lab.machine('b2').freeze();
+
+  const message = await lab.close().then(() => '', String);
+
+  // Scenarios kill agents on purpose, so b3 has no crash.
+  expect(message.match(/^b\d(?=: )/gm)).toEqual(['b1', 'b2']);
+  expect(await traces()).toEqual(before);
+});
