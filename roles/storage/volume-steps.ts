@@ -50,7 +50,7 @@ function grow(view: View, observed: Observed, now: readonly NodeId[], added: rea
   if (now.length % copies === 0) return [commands.addSpace(added), commands.rebalance()];
   const isComplete =
     now.length === interimCopies && backlogSeen(observed) === 'none' && areComplete(view, now);
-  // glusterd needs minutes to notice that a machine has lost power.
+  // glusterd needs half a minute to notice that a machine has lost power.
   const hasSource = view.nodes.some(({ record, verdict }) => record.id === now[0] && verdict === 'alive');
   return (now.length === 1 && hasSource) || isComplete
     ? added.slice(0, 1).map((id) => commands.addCopy(id, now.length + 1))

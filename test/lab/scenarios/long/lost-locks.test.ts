@@ -84,6 +84,16 @@ test('a transaction stays while its machine runs, and ends after a power loss ev
   await lose(b2, { 'the row is free': lockOnB1 });
 });
 
+test('a storage node loses power just before a command for the volume', async () => {
+  onTestFinished(heal);
+  const isConnected = async (): Promise<boolean> =>
+    (await b1.exec(['gluster', 'peer', 'status'])).stdout.includes('Peer in Cluster (Connected)');
+  await eventually('b2 is in the pool', isConnected, patient);
+  // The agent starts a dead brick with this command. The first try locks the volume and waits for b2.
+  const startBricks = ['gluster', '--timeout=10', 'volume', 'start', 'muster', 'force'];
+  await lose(b2, { 'the volume accepts commands': () => b1.exec(startBricks) });
+});
+
 test('a new node loses power while it copies the databases', async () => {
   // More than the buffers of a connection take. So the sender waits for b3, which reads nothing.
   await queryServer(b1, "CREATE TABLE shop.large SELECT REPEAT('x', 1000000) AS text FROM shop.seq_1_to_40");
