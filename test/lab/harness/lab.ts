@@ -60,8 +60,12 @@ export const openLab = async (options: LabOptions): Promise<Lab> => {
   isOpen = true;
   const machines = state.machines.map(({ name, address }) => machineOf(name, address));
   const close = async (): Promise<void> => {
-    const crashes = await crashesOf(isOpen ? machines : []).finally(remove);
-    if (crashes.length > 0) throw new Error(`An agent has crashed:\n${crashes.join('\n')}`);
+    try {
+      const crashes = isOpen ? await crashesOf(machines) : [];
+      if (crashes.length > 0) throw new Error(`An agent has crashed:\n${crashes.join('\n')}`);
+    } finally {
+      await remove();
+    }
   };
   return {
     machines,
