@@ -1,3 +1,4 @@
+import { failed } from '../lab/core/run.ts';
 import type { LabMachine } from '../lab/harness/index.ts';
 
 /** The files, folders and links of a machine. By path: type, mode, owner, target and hash. */
@@ -17,35 +18,26 @@ const mayDiffer = [
   /^\/etc\/(passwd|group|shadow|gshadow|subuid|subgid)-?$/,
 ];
 
+/** The lines that `find` prints with this action. A running machine may delete a file meanwhile. Any other error throws. */
+async function find(machine: LabMachine, ...action: string[]): Promise<string[]> {
+  const prune = ['(', ...excluded.flatMap((path) => ['-o', '-path', path]).slice(1), ')', '-prune', '-o'];
+  const argv = ['find', '/', '-xdev', ...prune, ...action];
+  const result = await machine.exec(argv, { reject: false });
+  const missedFiles = result.exitCode === 1 && /^(.*: No such file or directory\n)+$/.test(result.stderr);
+  if (result.exitCode !== 0 && !missedFiles) throw failed([machine.name, ...argv], result);
+  return result.stdout.split('\n').filter((line) => line !== '');
+}
+
 /** Lists the files of a machine with their hashes. */
 export async function fileTree(machine: LabMachine): Promise<FileTree> {
-  const prune = ['(', ...excluded.flatMap((path) => ['-o', '-path', path]).slice(1), ')', '-prune', '-o'];
-  const listed = await machine.exec([
-    'find',
-    '/',
-    '-xdev',
-    ...prune,
-    '-printf',
-    String.raw`%p\t%y %m %u:%g %l\n`,
-  ]);
-  const hashed = await machine.exec([
-    'find',
-    '/',
-    '-xdev',
-    ...prune,
-    '-type',
-    'f',
-    '-exec',
-    'sha256sum',
-    '{}',
-    '+',
-  ]);
+  const listed = await find(machine, '-printf', String.raw`%p\t%y %m %u:%g %l\n`);
+  const hashed = await find(machine, '-type', 'f', '-exec', 'sha256sum', '{}', '+');
   const tree = new Map<string, string>();
-  for (const line of lines(listed.stdout)) {
+  for (const line of listed) {
     const [path = '', what = ''] = line.split('\t');
     tree.set(path, what);
   }
-  for (const line of lines(hashed.stdout)) {
+  for (const line of hashed) {
     const path = line.slice(66);
     tree.set(path, `${tree.get(path) ?? ''} ${line.slice(0, 64)}`);
   }
@@ -59,8 +51,4 @@ export function differences(before: FileTree, after: FileTree): string[] {
     .filter((path) => before.get(path) !== after.get(path))
     .filter((path) => !mayDiffer.some((pattern) => pattern.test(path)))
     .map((path) => `${path}: ${before.get(path) ?? 'nothing'} -> ${after.get(path) ?? 'nothing'}`);
-}
-
-function lines(text: string): string[] {
-  return text.split('\n').filter((line) => line !== '');
 }
