@@ -4,7 +4,9 @@ import { type Event } from '../../../roles/model/event.ts';
 import { scaled } from '../core/pace.ts';
 import { eventsOf, install, told, type WantedEvent, waitUntilHealthy } from '../harness/cluster.ts';
 import { eventually, type Lab, type LabMachine, openLab, startLoad } from '../harness/index.ts';
+import type { Load } from '../harness/load.ts';
 import type { LoadReport } from '../harness/load-report.ts';
+import { visitsPerSecond } from '../harness/visitors.ts';
 
 /** The goal is 10 s. CI allows three times that. */
 const healDeadlineMs = 30_000;
@@ -35,6 +37,8 @@ describe('one machine repairs itself', () => {
     fetch(`http://${b1.address}/`, { signal: AbortSignal.timeout(scaled(1_000)) }).then(
       (answer) => answer.status === 200,
     );
+  const startVisits = (): Load =>
+    startLoad({ url: `http://${b1.address}/`, requestsPerSecond: visitsPerSecond(), postShare: 0.2 });
 
   /** Causes a failure under load, and waits for its event and for the page. Returns the results of the load. */
   async function underLoad(
@@ -42,7 +46,7 @@ describe('one machine repairs itself', () => {
     wanted: WantedEvent,
   ): Promise<{ seen: LoadReport; event: Event }> {
     const after = await newest();
-    const load = startLoad({ url: `http://${b1.address}/`, requestsPerSecond: 200, postShare: 0.2 });
+    const load = startVisits();
     await cause();
     const event = await told(b1, after, wanted, healDeadlineMs);
     await eventually('the page is served', serves, { deadlineMs: healDeadlineMs });
@@ -111,7 +115,7 @@ describe('one machine repairs itself', () => {
   });
 
   test('the agent is killed, then stopped: no request fails', async () => {
-    const load = startLoad({ url: `http://${b1.address}/`, requestsPerSecond: 200, postShare: 0.2 });
+    const load = startVisits();
     await shell('systemctl kill -s KILL muster');
     await eventually(
       'systemd has started the agent again',
