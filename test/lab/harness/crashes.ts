@@ -4,10 +4,11 @@ import { hasOwnKernel } from '../machine/ssh.ts';
 import type { LabMachine } from './machine.ts';
 
 /**
- * The last line that Node.js prints for an uncaught error, and systemd's line for a fatal signal. A full heap ends with
- * SIGABRT. SIGKILL is no crash: scenarios send it on purpose.
+ * The last line that Node.js prints for an uncaught error, its line for a full heap, and systemd's line for a fatal signal.
+ * SIGKILL is no crash: scenarios send it on purpose.
  */
-const crashLine = /^Node\.js v\d|Main process exited, .*\/(ABRT|BUS|FPE|ILL|SEGV|TRAP)$/;
+const crashLine =
+  /^(Node\.js v\d|FATAL ERROR: .*out of memory)|Main process exited, .*\/(ABRT|BUS|FPE|ILL|SEGV|TRAP)$/;
 
 /** Enough for the message of the error and its stack. */
 const linesBefore = 30;
