@@ -38,14 +38,26 @@ export function nextMove(
   const fair = { ...comparison, needs };
   const worstFirst = (nodes: readonly NodeView[]): readonly NodeView[] => rank(fair, kept, nodes);
   const from = worstFirst(movable);
-  const end =
-    kept.length > count ? findGain(fair, kept, from.slice(0, 1), worstFirst(kept).toReversed()) : undefined;
-  if (end !== undefined) return { end };
+  const [worst] = from;
+  if (kept.length > count && worst !== undefined) {
+    const end = findGain(fair, kept, [worst], worstFirst(kept).toReversed()) ?? spareIn(fair, kept, worst);
+    if (end !== undefined) return { end };
+  }
   // While the operator names failure domains one after another, a node without one may belong to any of them.
   const usesDomains = Object.keys(comparison.domains).length > 0;
   const to = free.filter(({ record }) => !usesDomains || comparison.domains[record.id] !== undefined);
   const start = findGain(fair, kept, from, worstFirst(to).toReversed());
   return start === undefined ? {} : { start };
+}
+
+/**
+ * A node is spare if the role is on another node of its failure domain, and also outside of that domain. Without this rule,
+ * two pairs of equal nodes would stay until any score changes, and then the node that got better might lose the role.
+ */
+function spareIn(comparison: Comparison, kept: readonly NodeView[], from: NodeView): Move | undefined {
+  const to = kept.find((node) => besides(comparison, from, [node]) > 0);
+  if (to === undefined || besides(comparison, from, kept) === kept.length - 1) return undefined;
+  return { from, to, why: `${to.record.name} has this role in the same failure domain` };
 }
 
 /** Sorts nodes: first those that share their failure domain with the most nodes of the role, then the lowest score. */
