@@ -47,6 +47,7 @@ export default defineConfig({
           ...common,
           name: 'unit',
           include: ['test/unit/**/*.test.ts', 'test/architecture.test.ts'],
+          setupFiles: ['test/support/property-seed.ts'],
           // These tests expect the names and addresses of the first lab, whichever lab the scenarios use.
           env: { MUSTER_LAB: '0' },
         },
