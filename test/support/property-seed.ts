@@ -1,5 +1,5 @@
 import { configureGlobal } from 'fast-check';
-import { z } from 'zod';
+import * as z from 'zod';
 
 // By default, fast-check takes a new seed for each run. Then the same commit can pass once and fail the next time.
 configureGlobal({

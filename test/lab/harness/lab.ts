@@ -4,6 +4,7 @@ import { withLock } from '../core/lock.ts';
 import { LabProblem } from '../core/problem.ts';
 import type { Shape } from '../core/shape.ts';
 import { crashesOf } from './crashes.ts';
+import { lastEvents } from './last-events.ts';
 import { type LabMachine, machineOf } from './machine.ts';
 
 /** The machines of a test. */
@@ -34,6 +35,10 @@ const treeOf = (options: LabOptions): 'bare' | 'curl' | 'full' => {
 };
 
 let isOpen = false;
+let eventsAtDisposal: string | undefined;
+
+/** The last events of the machines for a failed test. `await using` removes a lab before its test is known to have failed. */
+export const lastEventsOfLab = async (): Promise<string> => eventsAtDisposal ?? lastEvents();
 
 const remove = async (): Promise<void> => {
   await withLock(clear);
@@ -47,6 +52,7 @@ export const closeOwnLab = async (): Promise<void> => {
 
 /** Boots machines. Several tests can use them one after another. */
 export const openLab = async (options: LabOptions): Promise<Lab> => {
+  eventsAtDisposal = undefined;
   const state = await up(
     {
       machines: options.machines,
@@ -75,6 +81,9 @@ export const openLab = async (options: LabOptions): Promise<Lab> => {
       return found;
     },
     close,
-    [Symbol.asyncDispose]: close,
+    [Symbol.asyncDispose]: async () => {
+      eventsAtDisposal = await lastEvents();
+      await close();
+    },
   };
 };

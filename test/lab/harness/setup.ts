@@ -1,8 +1,7 @@
 import { afterEach, aroundAll, beforeAll } from 'vitest';
 
 import { measurePace, paceSentence } from '../core/pace.ts';
-import { closeOwnLab } from './lab.ts';
-import { lastEvents } from './last-events.ts';
+import { closeOwnLab, lastEventsOfLab } from './lab.ts';
 
 /** Measures the speed of the host before each file, to scale the deadlines. */
 beforeAll(async () => {
@@ -11,7 +10,7 @@ beforeAll(async () => {
 
 /** Adds the last events of the machines to a failed test, as a second error. */
 afterEach(async ({ task }) => {
-  if (task.result?.state === 'fail') throw new Error(await lastEvents());
+  if (task.result?.state === 'fail') throw new Error(await lastEventsOfLab());
 });
 
 /** A setup that fails or runs out of time cannot close its lab. All later files would be refused. */
