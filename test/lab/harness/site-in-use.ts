@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { expect } from 'vitest';
 import { startLedger } from './ledger.ts';
 import { sampleHost } from './sample.ts';
@@ -8,15 +9,15 @@ import { vip } from './visitors.ts';
 const sessionCount = 20;
 const betweenVisitsMs = 5_000;
 
+/** Two cores are too few for 50 while a machine catches up: it takes their time from the web servers (docs/benchmarks.md). */
+const entriesPerSecond = availableParallelism() > 2 ? 50 : 20;
+
 /**
  * Does something while the sample application gets 200 requests a second, rows, uploads, and visitors with sessions.
  * Checks that no request fails, and that no row, upload or session is lost. `work` gets the visitors, to tell them about a
  * loss of power.
  */
-export async function whileInUse(
-  work: (visitors: SampleVisitors) => Promise<void>,
-  entriesPerSecond = 50,
-): Promise<void> {
+export async function whileInUse(work: (visitors: SampleVisitors) => Promise<void>): Promise<void> {
   const sessions = await openSessions(sessionCount);
   const visits = keepVisiting(sessions, betweenVisitsMs);
   const visitors = new SampleVisitors();

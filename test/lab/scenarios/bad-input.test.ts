@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { readDebian } from '../../../agent/host/hardware/release.ts';
 import { install, waitUntilHealthy } from '../harness/cluster.ts';
 import { eventually, type Lab, type LabMachine, openLab, startLoad } from '../harness/index.ts';
+import { visitsPerSecond } from '../harness/visitors.ts';
 
 const settleMs = 30_000;
 
@@ -69,7 +70,7 @@ describe('commands and settings on one node', () => {
 
   test('a changed setting is in force within seconds, and almost no request fails', async () => {
     const { php } = await readDebian({ read: (path) => b1.readFile(path) });
-    const load = startLoad({ url: `http://${b1.address}/`, requestsPerSecond: 200 });
+    const load = startLoad({ url: `http://${b1.address}/`, requestsPerSecond: visitsPerSecond() });
     const ended = await muster('settings', 'set', 'web.workers=7', 'balancer.maxConnections=900', '--yes');
     expect(ended.exitCode, ended.stderr).toBe(0);
     const inForce = async (): Promise<boolean> =>

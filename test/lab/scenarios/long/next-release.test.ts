@@ -1,4 +1,3 @@
-import { availableParallelism } from 'node:os';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { GATEWAY } from '../../core/address.ts';
 import type { CommandResult } from '../../core/run.ts';
@@ -20,9 +19,6 @@ import { vip } from '../../harness/visitors.ts';
 const settleMs = 300_000;
 /** Each machine replaces about 400 packages. */
 const upgradeMs = 90 * 60_000;
-
-/** Rows a second. Two cores are too few for 50 while four machines copy their data. */
-const rowsWithFourMachines = availableParallelism() > 2 ? 50 : 20;
 
 const upgradeOn = (machine: LabMachine, ...options: string[]): Promise<CommandResult> =>
   machine.exec(['muster', 'upgrade', '--release', '13', ...options], { reject: false, timeoutMs: upgradeMs });
@@ -177,7 +173,7 @@ describe('three machines with Debian 12 and a site in use', () => {
         await lab.machine(former).kill();
         process.stderr.write(`      ${next} has replaced ${former}\n`);
       }
-    }, rowsWithFourMachines);
+    });
     await expectDebian13(nodes);
   });
 });
