@@ -3,6 +3,7 @@ import { createClient } from '../coordinator/cli/client.ts';
 import { socketPath } from '../coordinator/protocol/cluster.ts';
 import { deployKeyHeader } from '../coordinator/protocol/deploy-keys.ts';
 import { mariadb } from '../roles/db/service.ts';
+import { anySignal } from '../roles/model/any-signal.ts';
 import { MusterError } from '../roles/model/errors.ts';
 import { paths } from '../roles/model/paths.ts';
 import type { Clock } from '../roles/model/ports.ts';
@@ -65,7 +66,7 @@ const endLimitMs = 10_000;
  */
 async function runParts(input: AgentInput): Promise<void> {
   const failed = new AbortController();
-  const signal = AbortSignal.any([input.signal, failed.signal]);
+  const signal = anySignal([input.signal, failed.signal]);
   const parts = await build({ ...input, signal });
   const { host, journal, source, config, gossip, loops } = parts;
   await freePorts({ ...host, ...parts });

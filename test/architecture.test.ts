@@ -106,6 +106,11 @@ describe('effects', () => {
     expect(importersOf(exactly, new RegExp(`^${folder}/`))).toEqual([]);
   });
 
+  it('signals are combined with anySignal, which loses no abort', () => {
+    const users = shipped.filter((file) => file.text.includes('AbortSignal.any('));
+    expect(users.map((file) => file.path)).toEqual(['roles/model/any-signal.ts']);
+  });
+
   it('nobody hands a line to a shell', () => {
     const shells = shipped.filter((file) => /\bshell:\s*true|execSync|(?<!\.)\bexec\(/.test(file.text));
     expect(shells.map((file) => file.path)).toEqual([]);

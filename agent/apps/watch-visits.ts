@@ -1,3 +1,4 @@
+import { anySignal } from '../../roles/model/any-signal.ts';
 import type { Application, ApplicationName } from '../../roles/model/application.ts';
 import type { Clock, Random } from '../../roles/model/ports.ts';
 import { applicationFor, rolloutOf } from '../../roles/model/rollout.ts';
@@ -40,7 +41,7 @@ export async function watchVisits(
   const watches = new Map<string, Watch>();
   const begin = (key: string, { name }: Application): Watch => {
     const watch = { counter: new VisitCounter(), stop: new AbortController() };
-    const signal = AbortSignal.any([parts.signal, watch.stop.signal]);
+    const signal = anySignal([parts.signal, watch.stop.signal]);
     // If a log cannot be read, for example because it is being rotated, the next report begins again.
     void count(watch.counter, parts.lines(name, signal)).catch(() => watches.delete(key));
     watches.set(key, watch);

@@ -1,6 +1,7 @@
 import { ServerHistory } from '../../coordinator/protocol/databases.ts';
 import type { PeerAnswer, PeerPlace, PeerRequest } from '../../coordinator/protocol/peer-client.ts';
 import { originPath } from '../../roles/db/service.ts';
+import { anySignal } from '../../roles/model/any-signal.ts';
 import { MusterError, messageOf } from '../../roles/model/errors.ts';
 import type { NodeId, NodeRecord } from '../../roles/model/node.ts';
 import type { Clock, Files, Services } from '../../roles/model/ports.ts';
@@ -127,7 +128,7 @@ async function copy(parts: CloneParts, donor: PeerPlace, step: CloneStep): Promi
     void parts.journal.tell({ kind: 'info', role: 'db', id, sentence });
   };
   const full = new AbortController();
-  const ended = AbortSignal.any([signal, full.signal]);
+  const ended = anySignal([signal, full.signal]);
   const source = await api.stream(donor, prepared ? `${clonePath}?prepared=1` : clonePath, ended);
   const onBytes = (more: number): void => {
     bytes += more;

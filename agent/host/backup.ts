@@ -7,6 +7,7 @@ import { pipeline } from 'node:stream/promises';
 import { execa, type ResultPromise } from 'execa';
 import { copyPosition, loggedFile, loggedQuestion } from '../../roles/db/copy-position.ts';
 import { dataDirectory, originPath, sqlSocket } from '../../roles/db/service.ts';
+import { anySignal } from '../../roles/model/any-signal.ts';
 import { type DebianRelease, debianReleases } from '../../roles/model/debian-releases.ts';
 import { paths } from '../../roles/model/paths.ts';
 import { writeAtomically } from './atomic-write.ts';
@@ -220,7 +221,7 @@ export async function upgradeClone(signal: AbortSignal): Promise<void> {
   const gone = new AbortController();
   const ended = endWell('mariadbd', server).finally(() => gone.abort());
   const upgrade = async (): Promise<void> => {
-    const client = AbortSignal.any([signal, gone.signal]);
+    const client = anySignal([signal, gone.signal]);
     const wait = ['mariadb-admin', '--no-defaults', socket, `--wait=${upgradeStartTries}`, 'ping'] as const;
     await endWell('mariadb-admin ping', start(wait, client));
     const change = ['mariadb-upgrade', '--no-defaults', socket, '--upgrade-system-tables'] as const;

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { dataDirectory } from '../../roles/db/service.ts';
+import { anySignal } from '../../roles/model/any-signal.ts';
 import { backupPieces, lowPriority, outputOf, prepareFolder, unpackBackup } from './backup.ts';
 import { requireCopySpace } from './copy-space.ts';
 import { removeTree } from './remove-tree.ts';
@@ -35,7 +36,7 @@ async function* pieces(signal: AbortSignal): AsyncGenerator<Uint8Array> {
   const { promise, resolve } = Promise.withResolvers<void>();
   last = promise;
   const left = new AbortController();
-  const ended = AbortSignal.any([signal, left.signal]);
+  const ended = anySignal([signal, left.signal]);
   const ready = before.then(async () => {
     await unpackBackup(backupPieces(ended), folder, ended);
     await prepareFolder(folder, ended);

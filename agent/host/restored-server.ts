@@ -2,6 +2,7 @@ import { chmod, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/p
 import { join } from 'node:path';
 import { applyFrom } from '../../roles/db/relay-log.ts';
 import { dataDirectory } from '../../roles/db/service.ts';
+import { anySignal } from '../../roles/model/any-signal.ts';
 import { MusterError } from '../../roles/model/errors.ts';
 import { paths } from '../../roles/model/paths.ts';
 import {
@@ -95,7 +96,7 @@ export async function startRestored(signal: AbortSignal): Promise<void> {
   const gone = new AbortController();
   void server.then(() => gone.abort());
   const wait = ['mariadb-admin', ...client, `--wait=${startTries}`, 'ping'] as const;
-  await runLong(wait, { signal: AbortSignal.any([signal, gone.signal]) });
+  await runLong(wait, { signal: anySignal([signal, gone.signal]) });
 }
 
 /**

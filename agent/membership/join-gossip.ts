@@ -1,6 +1,7 @@
 import type { KeyObject } from 'node:crypto';
 import { positionOf } from '../../coordinator/store/seed.ts';
 import type { DecisionSource } from '../../coordinator/store/source.ts';
+import { anySignal } from '../../roles/model/any-signal.ts';
 import { MusterError, messageOf } from '../../roles/model/errors.ts';
 import type { NodeId } from '../../roles/model/node.ts';
 import { paths } from '../../roles/model/paths.ts';
@@ -100,7 +101,7 @@ export class Gossip {
    */
   async #runOnce(signal: AbortSignal): Promise<string | undefined> {
     const over = new AbortController();
-    const until = AbortSignal.any([signal, over.signal]);
+    const until = anySignal([signal, over.signal]);
     const { promise: laterEpoch, resolve } = Promise.withResolvers<number | undefined>();
     until.addEventListener('abort', () => resolve(undefined), { once: true });
     const membership = await this.#start(until, resolve);

@@ -1,3 +1,4 @@
+import { anySignal } from '../../roles/model/any-signal.ts';
 import type { DatabaseView } from '../../roles/model/database.ts';
 import type { Clock } from '../../roles/model/ports.ts';
 
@@ -36,7 +37,7 @@ export class MovePause {
   /** Resolves when the cycles may run. */
   async over(signal: AbortSignal): Promise<void> {
     while (!signal.aborted && this.#clock.monotonicMs() < this.#untilMs) {
-      const either = AbortSignal.any([signal, this.#changed.signal]);
+      const either = anySignal([signal, this.#changed.signal]);
       await this.#clock.sleep(this.#untilMs - this.#clock.monotonicMs(), either);
     }
   }

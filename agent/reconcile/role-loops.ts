@@ -1,3 +1,4 @@
+import { anySignal } from '../../roles/model/any-signal.ts';
 import { asMusterError } from '../../roles/model/errors.ts';
 import type { Details, Health } from '../../roles/model/facts.ts';
 import type { RoleName } from '../../roles/model/node.ts';
@@ -160,7 +161,7 @@ export class RoleLoops {
       clock,
       random,
       periodMs: () => (isCalm ? calmPeriodMs : busyPeriodMs),
-      signal: AbortSignal.any([this.#parts.signal, stop.signal]),
+      signal: anySignal([this.#parts.signal, stop.signal]),
       run: async () => {
         this.#pause.follow(this.#parts.view()?.database);
         await this.#pause.over(this.#parts.signal);

@@ -1,3 +1,4 @@
+import { anySignal } from '../../roles/model/any-signal.ts';
 import type { Clock, Random } from '../../roles/model/ports.ts';
 
 export interface LoopParts {
@@ -37,7 +38,7 @@ export function startLoop(parts: LoopParts): Loop {
       if (again) continue;
       const periodMs = typeof parts.periodMs === 'number' ? parts.periodMs : parts.periodMs();
       const pause = periodMs * (1 - jitter + 2 * jitter * parts.random.next());
-      await parts.clock.sleep(pause, AbortSignal.any([parts.signal, woken.signal]));
+      await parts.clock.sleep(pause, anySignal([parts.signal, woken.signal]));
     }
   }
   // The first run starts after the caller has received the loop.

@@ -1,4 +1,5 @@
 import { hookDetails } from '../../roles/model/address-hook.ts';
+import { anySignal } from '../../roles/model/any-signal.ts';
 import { messageOf } from '../../roles/model/errors.ts';
 import type { Details } from '../../roles/model/facts.ts';
 import { paths } from '../../roles/model/paths.ts';
@@ -63,7 +64,7 @@ export class AddressHook {
     for (const address of addresses.filter((one) => !this.#held.has(one))) {
       const lost = new AbortController();
       this.#held.set(address, lost);
-      void this.#untilDone(address, AbortSignal.any([this.#parts.signal, lost.signal]));
+      void this.#untilDone(address, anySignal([this.#parts.signal, lost.signal]));
     }
     return hookDetails(this.#failures);
   }

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type * as z from 'zod';
+import { anySignal } from '../../roles/model/any-signal.ts';
 import { Event } from '../../roles/model/event.ts';
 import { CachesReport } from '../protocol/cache.ts';
 import {
@@ -133,7 +134,7 @@ export function createClient({ socketPath, signal, headers: always = {} }: Clien
     drill: (node, seconds, early) =>
       filledLines({
         ...base,
-        signal: AbortSignal.any([signal, early]),
+        signal: anySignal([signal, early]),
         method: 'POST',
         path: `${pathOf(node)}/drill?seconds=${String(seconds)}`,
       }),

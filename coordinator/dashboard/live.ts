@@ -1,5 +1,6 @@
 import type { ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { anySignal } from '../../roles/model/any-signal.ts';
 import { asMusterError } from '../../roles/model/errors.ts';
 import { isReachable } from '../../roles/model/view.ts';
 import type { Client } from '../cli/client.ts';
@@ -133,7 +134,7 @@ async function follow(
       await sleep(drainMs, undefined, { signal: gone }).catch(() => undefined);
       continue;
     }
-    const signal = AbortSignal.any([gone, refresh.signal]);
+    const signal = anySignal([gone, refresh.signal]);
     const message = await ask(client).then(
       (report) => ({ name, report }) as Message,
       (error: unknown): Message => {

@@ -2,6 +2,7 @@ import { type ClientRequest, type IncomingHttpHeaders, type IncomingMessage, req
 import { type RequestOptions, request as secureRequest } from 'node:https';
 import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { anySignal } from '../../roles/model/any-signal.ts';
 
 /** The options of node:https. The request uses TLS only with the `protocol` `https:`. */
 export interface HttpRequest extends Omit<RequestOptions, 'headers' | 'timeout'> {
@@ -95,7 +96,7 @@ export async function requestText({
 }: HttpRequest & { readonly timeoutMs: number; readonly limitBytes?: number }): Promise<HttpAnswer> {
   const late = AbortSignal.timeout(timeoutMs);
   try {
-    const stop = signal === undefined ? late : AbortSignal.any([signal, late]);
+    const stop = signal === undefined ? late : anySignal([signal, late]);
     const answer = await sendRequest({ ...options, signal: stop });
     const parts: Buffer[] = [];
     let bytes = 0;

@@ -1,6 +1,7 @@
 import type { Context } from 'hono';
 import { stream } from 'hono/streaming';
 import { LogsQuery } from '../../../coordinator/protocol/logs.ts';
+import { anySignal } from '../../../roles/model/any-signal.ts';
 import { messageOf } from '../../../roles/model/errors.ts';
 import type { Lines } from '../../host/collected-logs.ts';
 import { parse } from '../parse.ts';
@@ -28,7 +29,7 @@ export function logRoutes(app: App, { handle }: Pick<AppParts, 'handle'>): void 
  */
 export async function sendLines(c: Context, open: (gone: AbortSignal) => Promise<Lines>): Promise<Response> {
   const gone = new AbortController();
-  const source = await open(AbortSignal.any([gone.signal, c.req.raw.signal]));
+  const source = await open(anySignal([gone.signal, c.req.raw.signal]));
   c.header('content-type', 'text/plain; charset=utf-8');
   return stream(c, async (output) => {
     output.onAbort(() => gone.abort());

@@ -1,5 +1,6 @@
 import { Agent as HttpAgent } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';
+import { anySignal } from '../../../roles/model/any-signal.ts';
 import { MusterError, messageOf } from '../../../roles/model/errors.ts';
 import { requestText } from '../../protocol/http.ts';
 import { type Consent, requireAnswer } from '../consent.ts';
@@ -57,7 +58,7 @@ export async function bench(context: Context, text: string, { seconds, yes }: Be
       url,
       new URL(cluster).hostname,
       clients,
-      AbortSignal.any([context.signal, AbortSignal.timeout(seconds * 1_000)]),
+      anySignal([context.signal, AbortSignal.timeout(seconds * 1_000)]),
     );
     context.signal.throwIfAborted();
     if (before === undefined && step.trouble !== undefined)

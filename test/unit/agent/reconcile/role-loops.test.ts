@@ -1,3 +1,6 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import { RoleLoops } from '../../../../agent/reconcile/role-loops.ts';
 import type { View } from '../../../../roles/model/view.ts';
@@ -55,6 +58,13 @@ async function node(machine: FakeMachine): Promise<Node> {
   return { machine, stop, loops, applied, reports, give, change };
 }
 
+async function collectGarbage(): Promise<void> {
+  // V8 keeps the target of a weak reference until the end of the turn in which it was used.
+  await nextTurn();
+  setFlagsFromString('--expose-gc');
+  runInNewContext('gc()');
+}
+
 describe('a removed role', () => {
   it('stops its services in reverse order, and then has no loop', async () => {
     const { machine, applied, give } = await node(await fakeMachine());
@@ -86,6 +96,19 @@ describe('a removed role', () => {
       'disable haproxy.service',
       'stop haproxy.service',
     ]);
+  });
+
+  it('has no more cycles if it was removed during one, and garbage was collected meanwhile', async () => {
+    const { machine, reports, give } = await node(await fakeMachine());
+    const slowDisk = Promise.withResolvers<void>();
+    const inspect = machine.files.inspect.bind(machine.files);
+    machine.files.inspect = (path) => slowDisk.promise.then(() => inspect(path));
+    await give(['web']);
+    expect(await give([])).toEqual([]);
+    await collectGarbage();
+    slowDisk.resolve();
+    for (let cycle = 0; cycle < 3; cycle += 1) await machine.clock.advance(20_000);
+    expect(reports).toEqual(['web']);
   });
 
   it('starts again if the node gets it again', async () => {
