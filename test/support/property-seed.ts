@@ -1,8 +1,6 @@
 import { configureGlobal } from 'fast-check';
-import * as z from 'zod';
+import { seeds } from './seeds.ts';
 
 // By default, fast-check takes a new seed for each run. Then the same commit can pass once and fail the next time.
-configureGlobal({
-  seed: z.coerce.number().int().default(1).parse(process.env['MUSTER_TEST_SEED']),
-  numRuns: 300,
-});
+const [seed = 1] = seeds(1);
+configureGlobal({ seed, numRuns: 300 });
