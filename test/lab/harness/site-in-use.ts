@@ -9,7 +9,7 @@ import { vip } from './visitors.ts';
 const sessionCount = 20;
 const betweenVisitsMs = 5_000;
 
-/** Two cores are too few for 50 while a machine catches up: it takes their time from the web servers (docs/benchmarks.md). */
+/** With 50, a host with two cores has no idle time while a machine catches up, and requests fail (docs/benchmarks.md). */
 const entriesPerSecond = availableParallelism() > 2 ? 50 : 20;
 
 /**
