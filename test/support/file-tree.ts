@@ -7,7 +7,7 @@ export type FileTree = ReadonlyMap<string, string>;
 /** Paths outside the machine's disk, and the checkout that the test copied there. */
 const excluded = ['/proc', '/sys', '/dev', '/run', '/tmp', '/srv', '/root/muster'];
 
-/** Paths that `docs/operations.md` lists under "What differs afterwards", and that a running machine writes. */
+/** Paths that `docs/operations.md` lists under "These differences remain", and that a running machine writes. */
 const mayDiffer = [
   /^\/var\/log(\/|$)/,
   /^\/var\/cache(\/|$)/,
