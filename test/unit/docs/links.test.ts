@@ -36,7 +36,7 @@ it('every section that a message names is in the manual', () => {
   // A name that the code computes, with `${…}`, is not checked.
   const named = sourceTree()
     .filter(({ path }) => !path.startsWith('test/'))
-    .flatMap(({ text }) => [...text.matchAll(/muster docs (\w+), section (?:"([^"$]+)"|(\w+))/g)]);
+    .flatMap(({ text }) => Array.from(text.matchAll(/muster docs (\w+), section (?:"([^"$]+)"|(\w+))/g)));
   const missing = named.filter(
     ([, topic, quoted, word]) => !headingsOf(`docs/${topic}.md`).includes(quoted ?? word ?? ''),
   );
