@@ -8,7 +8,7 @@ import { drainValue, endingSteps, givesUpAddress, shedSteps } from './handover.t
 import { rosterSteps } from './rosters.ts';
 import { haproxy, keepalived } from './service.ts';
 import type { BalancerSettings } from './settings.ts';
-import { drainFile } from './shared-address.ts';
+import { drainFile, peerSteps } from './shared-address.ts';
 import { addressWatch } from './watch-address.ts';
 
 /**
@@ -24,8 +24,8 @@ export function leave(input: RoleInput<BalancerSettings>): Step[] {
   const off = [...keys, ...ensureOff(observed, [haproxy, addressWatch(view), keepalived], why)];
   const shares = observed.loaded[keepalived.unit] !== undefined && vipsOf(view).length > 0;
   if (!shares || selfOf(view).verdict === 'left') return off;
-  if (!givesUpAddress(view)) return [...rosterSteps(view, observed), ...shedSteps(view, observed)];
-  const shedding = [...rosterSteps(view, observed), ...shedSteps(view, observed)];
-  if (drainValue(view, observed) === '0') return shedding;
+  const serving = [...rosterSteps(view, observed), ...shedSteps(view, observed)];
+  if (!givesUpAddress(view)) return [...serving, ...peerSteps(view, observed)];
+  if (drainValue(view, observed) === '0') return serving;
   return [...endingSteps(view, observed), ...ensureFiles(observed, [drainFile(view, observed)]), ...off];
 }

@@ -47,6 +47,18 @@ export function sharedAddressSteps(view: View, observed: Observed): Step[] {
 }
 
 /**
+ * Keeps the peers of keepalived current on a node that has lost the role. A new balancer waits for the adverts of this
+ * node (`awaitOthers`), and this node waits until a new balancer is ready. Without these steps both would wait forever.
+ * A keepalived that does not run is not started.
+ */
+export function peerSteps(view: View, observed: Observed): Step[] {
+  if (instancesOf(view).length === 0 || observed.answers['own']?.ok === false) return [];
+  const files = [configFor(view, observed)];
+  const reload = ensureService(observed, keepalived, files).filter(({ action }) => action === 'reload');
+  return [...ensureFiles(observed, files), ...reload];
+}
+
+/**
  * While the machine does not have its own address, keepalived is neither started nor reloaded: it could not open its
  * socket, and would stay in its fault state until the next reload (2.2.7).
  */

@@ -123,3 +123,38 @@ describe('a node that has lost the role balancer', () => {
     expectConvergence((now) => leave(view, now), observed, done);
   });
 });
+
+// The successor starts keepalived only when this node sends it adverts, and this node ends only when the successor is ready.
+describe('a node that has lost the role balancer, while its successor is not ready', () => {
+  const successor = node(2, { health: { balancer: { state: 'starting', reason: 'it waits' } } });
+  const unreported = cluster(false, [successor]);
+  // Its HAProxy still runs, so it is still a member of the group.
+  const nodes = unreported.nodes.map((one) =>
+    one.facts === undefined ? one : { ...one, facts: { ...one.facts, applied: { balancer: 'roster' } } },
+  );
+  const view = { ...unreported, nodes };
+  const running = after(served([]), 100, 0);
+  const unit = 'keepalived.service';
+  const inactive = { unit, installed: true, active: 'inactive', enabled: false } as const;
+  const rebooted = { ...running, services: { ...running.services, [unit]: inactive } };
+  const cases = [
+    { what: 'keepalived runs', observed: running, services: [`reload ${unit}`] },
+    { what: 'keepalived does not run after a reboot', observed: rebooted, services: [] },
+  ];
+
+  it.each(cases)('reports that it sends adverts to the successor: $what', ({ observed, services }) => {
+    const steps = leave(view, observed);
+    const applied = balancer.applied({ view, settings, observed: applySteps(observed, steps) });
+    expect(applied.split(' ')).toContain(successor.record.address);
+    expect(steps.filter(({ kind }) => kind === 'service').map(summary)).toEqual(services);
+  });
+
+  it.each(cases)('reaches the same state after an interruption at any step: $what', ({ observed }) => {
+    expectConvergence((now) => leave(view, now), observed);
+  });
+
+  it('leaves keepalived unchanged while the machine does not have its own address', () => {
+    const own = { ok: false, error: 'the address is not on this machine' } as const;
+    expect(leave(view, { ...running, answers: { ...running.answers, own } })).toEqual([]);
+  });
+});

@@ -1,0 +1,70 @@
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { allHealthy, namesWithRole, waitForStatus } from '../../harness/agreement.ts';
+import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
+import { clusterOf } from '../../harness/join.ts';
+import { waitForHolder } from '../../harness/operator.ts';
+import { moveRoles, placedAs, releaseRoles } from '../../harness/places.ts';
+import { vip } from '../../harness/visitors.ts';
+import { votersOn, waitForVoters } from '../../harness/voters.ts';
+
+const settleMs = 120_000;
+
+let lab: Lab;
+/** The balancers at the start. Only one of them is a voter, so the others can decide without them. */
+let former: readonly LabMachine[];
+let successors: readonly LabMachine[];
+
+beforeAll(async () => {
+  lab = await openLab({ machines: 4 });
+  const all = await clusterOf(lab, 4, { vip, limitTo: 'pages' });
+  await waitForVoters(all, settleMs);
+  const twoVoters = new Set((await votersOn(lab.machine('b1'))).slice(0, 2));
+  successors = all.filter(({ name }) => twoVoters.has(name));
+  former = all.filter((machine) => !successors.includes(machine));
+  const places = { balancer: namesOf(former) };
+  await moveRoles(all, places, settleMs);
+  await releaseRoles(all, places);
+  await untilNoBalancerOn(successors);
+});
+
+afterAll(() => lab.close());
+
+test('both balancers are cut off, and return before their successors are ready: the successors get the VIP', async () => {
+  const balancer = namesOf(successors);
+  // The mask keeps the successors from becoming ready, however long the cut lasts.
+  for (const machine of successors) await machine.exec(['systemctl', 'mask', 'keepalived']);
+  await betweenBothSides('cut');
+  await waitForStatus(
+    successors,
+    (nodes) => namesWithRole(nodes, 'balancer').join() === balancer.join(),
+    settleMs,
+  );
+  await betweenBothSides('mend');
+  await waitForStatus(lab.machines, (nodes) => nodes.every(({ verdict }) => verdict === 'alive'), settleMs);
+  for (const machine of successors) await machine.exec(['systemctl', 'unmask', 'keepalived']);
+
+  await waitForStatus(lab.machines, placedAs({ balancer }), settleMs);
+  await untilNoBalancerOn(former);
+  await waitForStatus(lab.machines, allHealthy(4), settleMs);
+  expect(balancer).toContain((await waitForHolder(lab.machines, settleMs)).name);
+  expect((await fetch(`http://${vip}/`)).status).toBe(200);
+});
+
+function namesOf(machines: readonly LabMachine[]): readonly string[] {
+  return machines.map(({ name }) => name);
+}
+
+async function betweenBothSides(change: 'cut' | 'mend'): Promise<void> {
+  for (const one of former) for (const other of successors) await one[change](other);
+}
+
+async function untilNoBalancerOn(machines: readonly LabMachine[]): Promise<void> {
+  const runs = ['systemctl', 'is-active', 'keepalived', 'haproxy'];
+  for (const machine of machines) {
+    await eventually(
+      `${machine.name} runs no balancer`,
+      async () => (await machine.exec(runs, { reject: false })).exitCode !== 0,
+      { deadlineMs: settleMs },
+    );
+  }
+}
