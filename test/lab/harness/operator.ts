@@ -115,3 +115,12 @@ export async function limitToPages(first: LabMachine): Promise<void> {
   await muster(first, 'settings', 'set', '--yes', ...one, 'storage.driver=local');
   await muster(first, 'role', 'forbid', first.name, 'cache');
 }
+
+/** Cuts or mends the links between two groups of machines. */
+export async function betweenAll(
+  some: readonly LabMachine[],
+  others: readonly LabMachine[],
+  change: 'cut' | 'mend',
+): Promise<void> {
+  for (const one of some) for (const other of others) await one[change](other);
+}

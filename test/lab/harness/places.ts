@@ -77,3 +77,15 @@ export async function releaseRoles(nodes: readonly LabMachine[], places: Places)
     for (const { name } of nodes) await muster(operator, 'role', 'auto', name, role);
   }
 }
+
+/** Waits until neither keepalived nor HAProxy runs on these machines. The deadline applies to each machine. */
+export async function waitForNoBalancer(machines: readonly LabMachine[], deadlineMs: number): Promise<void> {
+  const runs = ['systemctl', 'is-active', 'keepalived', 'haproxy'];
+  for (const machine of machines) {
+    await eventually(
+      `${machine.name} runs no balancer`,
+      async () => (await machine.exec(runs, { reject: false })).exitCode !== 0,
+      { deadlineMs },
+    );
+  }
+}

@@ -6,9 +6,9 @@ import { printFigure } from '../../harness/figure.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { clusterOf, lineFor, runLine, tokenOn } from '../../harness/join.ts';
 import { waitForCopies } from '../../harness/missing.ts';
-import { muster, nodesSeenBy, powerOn } from '../../harness/operator.ts';
+import { betweenAll, muster, nodesSeenBy, powerOn } from '../../harness/operator.ts';
 import { fillDisk, useOwnDiskForDecisions } from '../../harness/own-disk.ts';
-import { moveRoles, type Places, releaseRoles } from '../../harness/places.ts';
+import { moveRoles, type Places, releaseRoles, waitForNoBalancer } from '../../harness/places.ts';
 import { replacePrimary } from '../../harness/primary.ts';
 import { recover } from '../../harness/recover.ts';
 import { deployMs, deploySample, putPages } from '../../harness/sample.ts';
@@ -148,23 +148,8 @@ describe('five different machines, any of which may fail', () => {
     await place({ balancer: [first, second] });
     const [other] = without(first, second, third);
     // A former balancer needs up to half a minute to hand over its clients. It could take the address again meanwhile.
-    for (const machine of [third, other]) {
-      const runs = ['systemctl', 'is-active', 'keepalived', 'haproxy'];
-      await eventually(
-        `${machine.name} runs no balancer`,
-        async () => (await machine.exec(runs, { reject: false })).exitCode !== 0,
-        { deadlineMs: settleMs },
-      );
-    }
+    await waitForNoBalancer([third, other], settleMs);
     return { few: [third, other], many: without(third, other) };
-  }
-
-  async function betweenAll(
-    some: readonly LabMachine[],
-    others: readonly LabMachine[],
-    change: 'cut' | 'mend',
-  ): Promise<void> {
-    for (const one of some) for (const other of others) await one[change](other);
   }
 
   /**

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { allHealthy, namesWithRole, waitForStatus } from '../../harness/agreement.ts';
-import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
+import { type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { clusterOf } from '../../harness/join.ts';
-import { waitForHolder } from '../../harness/operator.ts';
-import { moveRoles, placedAs, releaseRoles } from '../../harness/places.ts';
+import { betweenAll, waitForHolder } from '../../harness/operator.ts';
+import { moveRoles, placedAs, releaseRoles, waitForNoBalancer } from '../../harness/places.ts';
 import { vip } from '../../harness/visitors.ts';
 import { votersOn, waitForVoters } from '../../harness/voters.ts';
 
@@ -24,7 +24,7 @@ beforeAll(async () => {
   const places = { balancer: namesOf(former) };
   await moveRoles(all, places, settleMs);
   await releaseRoles(all, places);
-  await untilNoBalancerOn(successors);
+  await waitForNoBalancer(successors, settleMs);
 });
 
 afterAll(() => lab.close());
@@ -33,18 +33,18 @@ test('both balancers are cut off, and return before their successors are ready: 
   const balancer = namesOf(successors);
   // The mask keeps the successors from becoming ready, however long the cut lasts.
   for (const machine of successors) await machine.exec(['systemctl', 'mask', 'keepalived']);
-  await betweenBothSides('cut');
+  await betweenAll(former, successors, 'cut');
   await waitForStatus(
     successors,
     (nodes) => namesWithRole(nodes, 'balancer').join() === balancer.join(),
     settleMs,
   );
-  await betweenBothSides('mend');
+  await betweenAll(former, successors, 'mend');
   await waitForStatus(lab.machines, (nodes) => nodes.every(({ verdict }) => verdict === 'alive'), settleMs);
   for (const machine of successors) await machine.exec(['systemctl', 'unmask', 'keepalived']);
 
   await waitForStatus(lab.machines, placedAs({ balancer }), settleMs);
-  await untilNoBalancerOn(former);
+  await waitForNoBalancer(former, settleMs);
   await waitForStatus(lab.machines, allHealthy(4), settleMs);
   expect(balancer).toContain((await waitForHolder(lab.machines, settleMs)).name);
   expect((await fetch(`http://${vip}/`)).status).toBe(200);
@@ -52,19 +52,4 @@ test('both balancers are cut off, and return before their successors are ready: 
 
 function namesOf(machines: readonly LabMachine[]): readonly string[] {
   return machines.map(({ name }) => name);
-}
-
-async function betweenBothSides(change: 'cut' | 'mend'): Promise<void> {
-  for (const one of former) for (const other of successors) await one[change](other);
-}
-
-async function untilNoBalancerOn(machines: readonly LabMachine[]): Promise<void> {
-  const runs = ['systemctl', 'is-active', 'keepalived', 'haproxy'];
-  for (const machine of machines) {
-    await eventually(
-      `${machine.name} runs no balancer`,
-      async () => (await machine.exec(runs, { reject: false })).exitCode !== 0,
-      { deadlineMs: settleMs },
-    );
-  }
 }
