@@ -68,12 +68,11 @@ export function written(
 ): Change {
   const { name } = application;
   const key = keyOf('rollouts', name);
-  // A rollout ends with the phase `prove`. Its record must not belong to a later release. If it chose visitors, web servers
-  // need it until no balancer sends them any more.
+  // The record of a rollout must not belong to a later release. Web servers need it until all have switched (`logsVisits`),
+  // and if it chose visitors, until no balancer sends them any more.
   const phase = application.next?.phase;
-  const isSwitched = phase === 'switch' || phase === 'purge';
   const choseVisitors = decode(snapshot).rollouts[name]?.visitors !== undefined;
-  const isOver = phase === undefined || (isSwitched && !choseVisitors);
+  const isOver = phase === undefined || (phase === 'purge' && !choseVisitors);
   const remove = isOver && snapshot.entries[key] !== undefined ? [key] : [];
   const rollouts = rollout === undefined ? {} : { rollouts: { [name]: rollout } };
   const storing = (after: Application): Transaction =>

@@ -13,9 +13,9 @@ export const rolloutMark = { name: 'rollout', value: 'known' } as const;
 export const longestCanarySeconds = 86_400;
 
 /**
- * A decision under `rollouts/<application>`: which web nodes already serve the release in progress. It belongs to the
- * phase `prove` of this attempt, and means nothing in any other phase. It is not in the record of the application, because
- * former versions of muster refuse a record with a field that they do not know.
+ * A decision under `rollouts/<application>`: which web nodes already serve the release in progress. It changes only in
+ * the phase `prove` of this attempt. It is not in the record of the application, because former versions of muster refuse a
+ * record with a field that they do not know.
  */
 export const Rollout = z.object({
   /** The attempt of `Application.next`. */
@@ -49,6 +49,18 @@ export function rolloutOf({ rollouts }: Rollouts, application: Application): Rol
   const { name, next } = application;
   const rollout = rollouts?.[name];
   return next?.phase === 'prove' && rollout?.attempt === next.attempt ? rollout : undefined;
+}
+
+/**
+ * Whether a web node logs the requests of an application for its rollout. A node that already got the release continues
+ * until all nodes have it. The end of the log needs a reload of Apache, which closes kept connections. A balancer repeats a
+ * request from such a connection on another node, and that node could still serve the former release.
+ */
+export function logsVisits(view: Rollouts, node: NodeId, application: Application): boolean {
+  const { name, next } = application;
+  if (next?.phase !== 'switch') return rolloutOf(view, application) !== undefined;
+  const rollout = view.rollouts?.[name];
+  return rollout?.attempt === next.attempt && rollout.nodes.includes(node);
 }
 
 /** The host names by which web servers know the chosen visitors of an application. */

@@ -15,7 +15,7 @@ import type { Observed } from '../model/observed.ts';
 import { visitedDomains } from '../model/preview.ts';
 import { redisMemory, redisUnit } from '../model/redis.ts';
 import { runnableOn } from '../model/requirements.ts';
-import { applicationFor, chosenDomains, hasChosen, rolloutOf } from '../model/rollout.ts';
+import { applicationFor, chosenDomains, hasChosen, logsVisits } from '../model/rollout.ts';
 import { settingsRolloutOf } from '../model/settings-rollout.ts';
 import type { View } from '../model/view.ts';
 import { type WritablePaths, writableSeen } from './release-links.ts';
@@ -88,7 +88,7 @@ export function sitesOf(view: View, observed: Observed): readonly Site[] | undef
   const sites: Site[] = [];
   const compared = new Set(
     (view.applications ?? [])
-      .filter((one) => (settingsRolloutOf(view) ?? rolloutOf(view, one)) !== undefined)
+      .filter((one) => settingsRolloutOf(view) !== undefined || logsVisits(view, view.self, one))
       .map(({ name }) => name),
   );
   for (const application of applicationsOf(view)) {

@@ -270,23 +270,23 @@ describe('a rollout', () => {
 });
 
 describe('the record of a rollout', () => {
-  it('is removed in the transaction that gives the release to all nodes', () => {
+  it('is kept while the last nodes switch', () => {
     const snapshot = stored(inPhase(), to([1], { servedSince: time(2) }));
 
     const [change] = applications(nodes(fresh, old, old), snapshot, at(7));
 
-    expect(change).toMatchObject({
-      id: 'app.release-switched',
-      transaction: { remove: [keyOf('rollouts', 'shop')] },
-    });
+    expect(change).toMatchObject({ id: 'app.release-switched', transaction: { remove: [] } });
   });
 
-  it('is kept while balancers may still send its chosen visitors', () => {
-    const snapshot = stored(inPhase(), to([1], { servedSince: time(2), visitors: 5 }));
+  it.each([
+    { what: 'is removed when all nodes have switched', part: {}, remove: [keyOf('rollouts', 'shop')] },
+    { what: 'is kept while balancers may still send its chosen visitors', part: { visitors: 5 }, remove: [] },
+  ])('$what', ({ part, remove }) => {
+    const snapshot = stored(inPhase('switch', { current: 'r2', former: 'r1' }), to([1], part));
 
-    const [change] = applications(nodes(fresh, old, old), snapshot, at(7));
+    const [change] = applications(nodes(fresh, fresh, fresh), snapshot, at(7));
 
-    expect(change).toMatchObject({ id: 'app.release-switched', transaction: { remove: [] } });
+    expect(change).toMatchObject({ transaction: { remove } });
   });
 
   const known = { details: { node: { [rolloutMark.name]: rolloutMark.value } } };

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { Phase } from '../../../../roles/model/application.ts';
 import { nothingObserved } from '../../../../roles/model/observed.ts';
 import { sitesText } from '../../../../roles/web/site-texts.ts';
 import { sitesOf } from '../../../../roles/web/sites.ts';
@@ -8,12 +9,12 @@ import { recordOf, viewOf } from '../../../support/sketches.ts';
 const since = '2026-01-01T12:00:00.000Z';
 
 /** The sites of b1 during the rollout of r2 to these nodes, for all visitors or for a share of them. */
-function siteOf(nodes: readonly number[], visitors?: number): string {
+function siteOf(nodes: readonly number[], visitors?: number, phase: Phase = 'prove'): string {
   const application = sampleApplication({
     releases: [sampleRelease('r1'), sampleRelease('r2')],
     attempts: 2,
-    current: 'r1',
-    next: { release: 'r2', phase: 'prove', since, back: false, attempt: 2 },
+    ...(phase === 'prove' ? { current: 'r1' } : { current: 'r2', former: 'r1' }),
+    next: { release: 'r2', phase, since, back: false, attempt: 2 },
   });
   const rollout = {
     attempt: 2,
@@ -40,6 +41,17 @@ describe('a web server during a rollout', () => {
     expect(siteOf([2]).match(/CustomLog \S+-rollout.log "r\d /g)).toEqual([
       'CustomLog /var/log/apache2/site-shop-rollout.log "r1 ',
     ]);
+  });
+
+  it('needs no reload while the last nodes switch, if it already got the release', () => {
+    expect(siteOf([1], undefined, 'switch')).toBe(siteOf([1]));
+  });
+
+  it.each([
+    { what: 'one of the last nodes, when it switches', nodes: [2], phase: 'switch' },
+    { what: 'the first node, when all have switched', nodes: [1], phase: 'purge' },
+  ] as const)('no longer logs the requests on $what', ({ nodes, phase }) => {
+    expect(siteOf(nodes, undefined, phase)).not.toContain('rollout.log');
   });
 
   it.each([
