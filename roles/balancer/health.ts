@@ -10,6 +10,7 @@ import { questionOf } from './observed.ts';
 import { webRoster } from './rosters.ts';
 import { haproxy, keepalived } from './service.ts';
 import type { BalancerSettings } from './settings.ts';
+import { awaitedBalancers } from './shared-address.ts';
 import { addressWatch } from './watch-address.ts';
 
 /** Ready when a request through port 80 gets an answer from PHP. With a shared address, keepalived must run too. */
@@ -42,6 +43,10 @@ function addressHealth(view: View, observed: Observed): Health {
     return { state: 'ready', reason: `${answers}; ${whyNoAddress(view)}` };
   }
   const trouble = servicesHealth(observed, [addressWatch(view), keepalived]);
+  const awaited = awaitedBalancers(view, observed).join(' and ');
+  if (trouble?.state === 'starting' && awaited !== '') {
+    return { state: 'starting', reason: `keepalived waits for the adverts of ${awaited}` };
+  }
   if (trouble !== undefined) return trouble;
   const holds = vips.filter(({ address }) => observed.answers[questionOf(address)]?.ok === true);
   const list = (all: typeof vips): string => all.map(({ address }) => address).join(' and ');

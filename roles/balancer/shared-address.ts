@@ -90,6 +90,16 @@ function awaitOthers(view: View, observed: Observed): Step[] {
   ];
 }
 
+/** The names of the balancers that keepalived still waits for, because they send no adverts to this node. */
+export function awaitedBalancers(view: View, observed: Observed): readonly string[] {
+  const waits = awaitOthers(view, observed).filter((step) => step.kind === 'await');
+  const isAwaited = (node: NodeView): boolean =>
+    waits.some(
+      ({ nodes, role, revision }) => nodes.includes(node.record.id) && !hasApplied(node, role, revision),
+    );
+  return view.nodes.filter(isAwaited).map(({ record }) => record.name);
+}
+
 /** Whether the node's report about itself is current, or can be awaited. */
 function canReport({ verdict, facts }: NodeView): boolean {
   return agentAnswers({ verdict }) || (verdict === 'unmanaged' && facts !== undefined);

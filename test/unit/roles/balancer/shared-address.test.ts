@@ -9,34 +9,13 @@ import { ClusterSettings } from '../../../../roles/model/settings.ts';
 import type { Step } from '../../../../roles/model/step.ts';
 import type { NodeView, View } from '../../../../roles/model/view.ts';
 import { applySteps } from '../../../support/apply-steps.ts';
+import { at, cluster, plan, settings, settled, vip } from '../../../support/balancer-views.ts';
 import { expectConvergence } from '../../../support/convergence.ts';
 import { type NodeSketch, nodeOf, ready, recordOf, viewOf } from '../../../support/sketches.ts';
 
-const settings = BalancerSettings.parse({});
 const configPath = '/etc/keepalived/keepalived.conf';
-const vip = '10.77.0.100';
 
-/** A node in 10.77.0.0/24. `applied` is what its balancer has in force. */
-function at(ordinal: number, applied = '', more: Omit<NodeSketch, 'ordinal'> = {}): NodeView {
-  const interfaces = [{ name: 'eth0', address: recordOf(ordinal).address, prefix: 24 }];
-  const health = { web: ready, balancer: ready };
-  const roles: NodeView['roles'] = ordinal === 1 ? ['balancer', 'web'] : ['balancer'];
-  const node = nodeOf({ health, roles, ...more, ordinal, hardware: { interfaces, ...more.hardware } });
-  if (node.facts === undefined) return node;
-  return { ...node, facts: { ...node.facts, applied: { balancer: applied } } };
-}
-
-function cluster(nodes: readonly NodeView[], vipSetting: unknown = vip): View {
-  return {
-    ...viewOf({ ordinal: 1 }),
-    settings: { cluster: ClusterSettings.parse({ vip: vipSetting }) },
-    nodes,
-  };
-}
-
-const plan = (view: View, observed: Observed): readonly Step[] => balancer.plan({ view, settings, observed });
 const applied = (view: View, observed: Observed): string => balancer.applied({ view, settings, observed });
-const settled = (view: View): Observed => applySteps(nothingObserved, plan(view, nothingObserved));
 
 function summary(step: Step): string {
   switch (step.kind) {
@@ -306,37 +285,6 @@ describe('the group in force', () => {
 
   it('is empty without a shared address', () => {
     expect(applied(cluster([at(1)], null), settled(single))).toBe('');
-  });
-});
-
-describe('health', () => {
-  const site = { ok: true, status: 200, text: 'ok' } as const;
-  const holds = { ok: true, status: 200, text: 'eth0' } as const;
-  const health = (view: View, observed: Observed, answers: Observed['answers']): unknown =>
-    balancer.health({ view, settings, observed: { ...observed, answers } });
-
-  it.each([
-    { what: 'holder', answers: { site, [`vip ${vip}`]: holds }, says: `holds ${vip}` },
-    { what: 'standby', answers: { site }, says: `is a standby for ${vip}` },
-  ])('reports the role for the address: $what', ({ answers, says }) => {
-    expect(health(pair, settled(pair), answers)).toEqual({
-      state: 'ready',
-      reason: `PHP answers on port 80; ${says}`,
-    });
-  });
-
-  it('is starting until keepalived runs', () => {
-    const without = applySteps(nothingObserved, plan(pair, nothingObserved).slice(0, 5));
-    expect(health(pair, without, { site })).toMatchObject({ state: 'starting' });
-  });
-
-  it.each([
-    { what: 'another network', hardware: { interfaces: [] }, says: 'has no interface' },
-    { what: 'no systemd', hardware: { init: 'none' as const }, says: 'does not run systemd' },
-  ])('is ready, and reports why it cannot hold the address: $what', ({ hardware, says }) => {
-    const view = cluster([at(1, '', { hardware })]);
-    const { state, reason } = health(view, settled(view), { site }) as { state: string; reason: string };
-    expect([state, reason.includes(says)]).toEqual(['ready', true]);
   });
 });
 
