@@ -1,17 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { balancer } from '../../../../roles/balancer/index.ts';
 import { instancesOf } from '../../../../roles/balancer/instances.ts';
-import { BalancerSettings } from '../../../../roles/balancer/settings.ts';
 import { groupIn } from '../../../../roles/balancer/vrrp.ts';
 import { nothingObserved, type Observed } from '../../../../roles/model/observed.ts';
 import { sourceOf } from '../../../../roles/model/secret.ts';
-import { ClusterSettings } from '../../../../roles/model/settings.ts';
 import type { Step } from '../../../../roles/model/step.ts';
-import type { NodeView, View } from '../../../../roles/model/view.ts';
+import type { View } from '../../../../roles/model/view.ts';
 import { applySteps } from '../../../support/apply-steps.ts';
 import { at, cluster, plan, settings, settled, vip } from '../../../support/balancer-views.ts';
 import { expectConvergence } from '../../../support/convergence.ts';
-import { type NodeSketch, nodeOf, ready, recordOf, viewOf } from '../../../support/sketches.ts';
+import { recordOf } from '../../../support/sketches.ts';
 
 const configPath = '/etc/keepalived/keepalived.conf';
 
