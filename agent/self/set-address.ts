@@ -12,6 +12,12 @@ interface SetAddressParts {
 }
 
 /**
+ * The node saves its address before it answers, and a write may take 15 s (agent/host/write-queue.ts). It is also busy if
+ * another node has just moved, because all its services get new files. The CLI waits for a minute.
+ */
+const deadlineMs = 30_000;
+
+/**
  * Moves a node to another address of its machine. The node itself carries this out, not the store of decisions: the
  * nodes do not reach the store while all of them wait for their former network. Returns a sentence about the change.
  * Throws the errors of `AddressKeeper.move`, and `peer-unreachable`.
@@ -23,7 +29,8 @@ export async function setAddress(
 ): Promise<string> {
   if (node.id === config.nodeId) return ownAddress.move(address);
   const path = `/v1/nodes/${node.id}/address`;
-  const { body } = await source.peers.ask(node, { method: 'PUT', path, body: JSON.stringify({ address }) });
+  const request = { method: 'PUT', path, body: JSON.stringify({ address }), deadlineMs } as const;
+  const { body } = await source.peers.ask(node, request);
   const report = ChangeReport.safeParse(jsonOf(body));
   if (report.success) return report.data.sentence;
   throw (

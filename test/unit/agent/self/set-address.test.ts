@@ -5,13 +5,16 @@ import { recordOf } from '../../../support/sketches.ts';
 
 const address = '10.78.0.12';
 
-/** Sets the address of a node on b1. Returns the sentence, and the requests to other nodes. */
+/** Sets the address of a node on b1. Returns the sentence, and the requests to other nodes. These answer after `afterMs`. */
 async function setOnB1(
   ordinal: number,
   answer: PeerAnswer = { status: 200, body: '{"schemaVersion":1,"sentence":"b2 moves"}' },
+  afterMs = 0,
 ): Promise<{ sentence: string; requests: readonly string[] }> {
   const requests: string[] = [];
-  const ask = async ({ name }: PeerPlace, { method, path, body }: PeerRequest): Promise<PeerAnswer> => {
+  const ask = async ({ name }: PeerPlace, request: PeerRequest): Promise<PeerAnswer> => {
+    const { method, path, body, deadlineMs = 5_000 } = request;
+    if (afterMs > deadlineMs) throw new Error('no answer');
     requests.push([name, method, path, body].join(' '));
     return answer;
   };
@@ -31,6 +34,10 @@ describe('muster node set --address', () => {
       sentence: 'b2 moves',
       requests: [`b2 PUT ${path} {"address":"${address}"}`],
     });
+  });
+
+  it('waits for a busy node that needs 15 s to save its address', async () => {
+    expect(await setOnB1(2, undefined, 15_000)).toMatchObject({ sentence: 'b2 moves' });
   });
 
   it.each([
