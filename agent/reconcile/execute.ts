@@ -1,4 +1,4 @@
-import { hasApplied, hasWithdrawn } from '../../roles/model/applied.ts';
+import { awaitedNodes } from '../../roles/model/applied.ts';
 import { MusterError } from '../../roles/model/errors.ts';
 import type { Clock, Questions } from '../../roles/model/ports.ts';
 import type { ServiceSpec } from '../../roles/model/service.ts';
@@ -14,7 +14,7 @@ import type {
   VacantStep,
 } from '../../roles/model/step.ts';
 import { assertNever } from '../../roles/model/text.ts';
-import type { NodeView, View } from '../../roles/model/view.ts';
+import type { View } from '../../roles/model/view.ts';
 import type { BackOff } from './back-off.ts';
 import { endConnections } from './end-connections.ts';
 import { type FileStepParts, writeFile } from './file-step.ts';
@@ -117,13 +117,11 @@ async function serve(parts: ExecuteParts, step: ServiceStep): Promise<Outcome> {
 }
 
 /** No request is sent. The facts of the other nodes say what they have in force, and a new fact wakes the cycle. */
-function awaited({ role, revision, nodes, why, until }: AwaitStep, view: View): Outcome {
-  const fits = (node: NodeView): boolean =>
-    until === 'gone' ? hasWithdrawn(node, role, revision) : hasApplied(node, role, revision);
-  const missing = view.nodes.filter((node) => nodes.includes(node.record.id) && !fits(node));
+function awaited(step: AwaitStep, view: View): Outcome {
+  const missing = awaitedNodes(step, view);
   if (missing.length === 0) return done;
   const names = missing.map((node) => node.record.name).join(', ');
-  return { done: false, deferred: `waits for ${names}: ${why}` };
+  return { done: false, deferred: `waits for ${names}: ${step.why}` };
 }
 
 async function vacant({ answers }: ExecuteParts, { address, why }: VacantStep): Promise<Outcome> {

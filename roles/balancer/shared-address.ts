@@ -1,5 +1,5 @@
 import { letsAdvertsIn } from '../model/adverts.ts';
-import { hasApplied } from '../model/applied.ts';
+import { awaitedNodes, hasApplied } from '../model/applied.ts';
 import { restartDropIn } from '../model/drop-in.ts';
 import { ensureFiles, ensureOff, ensureService, serviceFingerprint } from '../model/ensure.ts';
 import type { Observed } from '../model/observed.ts';
@@ -93,11 +93,8 @@ function awaitOthers(view: View, observed: Observed): Step[] {
 /** The names of the balancers that keepalived still waits for, because they send no adverts to this node. */
 export function awaitedBalancers(view: View, observed: Observed): readonly string[] {
   const waits = awaitOthers(view, observed).filter((step) => step.kind === 'await');
-  const isAwaited = (node: NodeView): boolean =>
-    waits.some(
-      ({ nodes, role, revision }) => nodes.includes(node.record.id) && !hasApplied(node, role, revision),
-    );
-  return view.nodes.filter(isAwaited).map(({ record }) => record.name);
+  const awaited = new Set(waits.flatMap((step) => awaitedNodes(step, view)));
+  return view.nodes.filter((node) => awaited.has(node)).map(({ record }) => record.name);
 }
 
 /** Whether the node's report about itself is current, or can be awaited. */

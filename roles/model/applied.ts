@@ -28,6 +28,13 @@ export function hasApplied(node: NodeView | undefined, role: RoleName, revision:
   return (node?.facts?.applied[role] ?? '').split(' ').includes(revision);
 }
 
+/** The nodes that a step still waits for. Empty when the wait is over. */
+export function awaitedNodes({ role, revision, nodes, until }: AwaitStep, view: View): readonly NodeView[] {
+  const fits = (node: NodeView): boolean =>
+    until === 'gone' ? hasWithdrawn(node, role, revision) : hasApplied(node, role, revision);
+  return view.nodes.filter((node) => nodes.includes(node.record.id) && !fits(node));
+}
+
 /** Reported by a balancer while it sends requests to the cache of a node. */
 export function cacheMark(node: NodeId): string {
   return `cache:${node}`;
