@@ -10,6 +10,7 @@ import {
   type TokenPlace,
 } from '../coordinator/protocol/cluster.ts';
 import type { DecisionsCopy } from '../coordinator/protocol/decisions-copy.ts';
+import { awaitOnlyStore } from '../coordinator/store/await-only-store.ts';
 import type { DecisionSet } from '../coordinator/store/codec.ts';
 import { passOn } from '../coordinator/store/pass-on.ts';
 import type { DecisionSource } from '../coordinator/store/source.ts';
@@ -121,6 +122,7 @@ export function agentHandle(parts: HandleParts): AgentHandle {
       await source.refresh();
       return answer;
     },
+    awaitOnlyStore: () => awaitOnlyStore(source, clock),
     whyNotMember: (node) => whyNotMember(known(), parts.view(), node),
     certificateProblem: (node, shown) => {
       const record = known()?.nodes.find(({ id }) => id === node);

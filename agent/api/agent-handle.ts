@@ -135,6 +135,8 @@ export interface AgentHandle {
   decider(command: CommandId): Decider | undefined;
   /** Forwards a request to a voter. Throws `store-unreachable` if no voter answers. */
   passOn(request: PeerRequest): Promise<PeerAnswer>;
+  /** Waits up to 15 s for this node's etcd. Returns whether it answers. Returns false at once if there are other voters. */
+  awaitOnlyStore(): Promise<boolean>;
   /** Why this node is not a member now, or undefined if it is one. */
   whyNotMember(node: NodeId): string | undefined;
   /**

@@ -16,12 +16,12 @@ const methods = { POST: 'POST', PUT: 'PUT', DELETE: 'DELETE' } as const;
 
 /**
  * Runs a command that changes decisions. A voter runs it itself. Any other node forwards the request to a voter and
- * returns its answer. So does a voter whose etcd has just stopped. A client that sends no id for its command cannot
- * repeat it, but this node can.
+ * returns its answer. So does a voter whose etcd has just stopped. The only voter waits for its etcd instead. A client
+ * that sends no id for its command cannot repeat it, but this node can.
  */
 export async function decide<Report extends object>(
   c: Context,
-  handle: Pick<AgentHandle, 'decider' | 'passOn'>,
+  handle: Pick<AgentHandle, 'decider' | 'passOn' | 'awaitOnlyStore'>,
   run: (decider: Decider) => Promise<Report>,
   body?: unknown,
 ): Promise<Response> {
@@ -35,6 +35,7 @@ export async function decide<Report extends object>(
     return c.json(await run(decider));
   } catch (error) {
     if (!isStoreStopped(error)) throw error;
+    if (await handle.awaitOnlyStore()) return c.json(await run(decider));
     // If no other voter helps, the operator has to look at etcd on this machine.
     return elsewhere().catch(() => Promise.reject(error));
   }

@@ -103,6 +103,7 @@ export function fakeHandle(part: Partial<AgentHandle> = {}): FakeHandle {
         next: 'muster status',
       });
     },
+    awaitOnlyStore: async () => false,
     heard: () => undefined,
     rejoin: async (address) => ({
       schemaVersion,

@@ -3,7 +3,7 @@ import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
 import { eventsOf } from '../../harness/cluster.ts';
 import { printFigure } from '../../harness/figure.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
-import { clusterOf } from '../../harness/join.ts';
+import { clusterOf, join, tokenOn } from '../../harness/join.ts';
 import { waitForCopies } from '../../harness/missing.ts';
 import { muster, powerOn } from '../../harness/operator.ts';
 import { replacePrimary } from '../../harness/primary.ts';
@@ -13,6 +13,42 @@ import { votersOn, waitForVoters } from '../../harness/voters.ts';
 const settleMs = 180_000;
 /** An election of etcd takes 2-4 s. A command that was sent before it can fail after 5 s, and is then repeated. */
 const decideMs = 30_000;
+
+describe('the only voter of two machines', () => {
+  let lab: Lab;
+
+  beforeAll(async () => {
+    lab = await openLab({ machines: 3 });
+    await clusterOf(lab, 2);
+  });
+
+  afterAll(async () => lab.close());
+
+  test('no command fails while a third machine joins, although etcd restarts to accept other voters', async () => {
+    const [b1, b2] = [lab.machine('b1'), lab.machine('b2')];
+    // As on a slow disk. Otherwise the restart may fit between two commands.
+    const slowStart = '[Service]\nExecStartPre=/bin/sleep 5\n';
+    await b1.writeFile('/etc/systemd/system/muster-etcd.service.d/slow.conf', slowStart);
+    await b1.exec(['systemctl', 'daemon-reload']);
+    const grown = new AbortController();
+    const failuresOn = async (node: LabMachine): Promise<readonly string[]> => {
+      const failures: string[] = [];
+      while (!grown.signal.aborted) {
+        const { exitCode, stderr } = await node.exec(['muster', 'token', 'create'], { reject: false });
+        if (exitCode !== 0) failures.push(`${node.name}: ${stderr}`);
+      }
+      return failures;
+    };
+    const failures = Promise.all([b1, b2].map(failuresOn));
+    try {
+      await join(lab.machine('b3'), await tokenOn(b1));
+      await waitForVoters(lab.machines, settleMs);
+    } finally {
+      grown.abort();
+    }
+    expect((await failures).flat()).toEqual([]);
+  });
+});
 
 describe('the voters of three machines', () => {
   let lab: Lab;

@@ -126,3 +126,25 @@ test('if no voter helps, the error names the etcd of this machine', async () => 
   const call = voterWith(refused, () => Promise.reject(votersUnreachable([], '')));
   expect(await errorIn(await call('/v1/nodes/b1/drained', drain))).toMatchObject({ why: refused.message });
 });
+
+test.each([
+  { from: 'its own machine', headers: {} },
+  { from: 'another node', headers: { [askedByNode]: '1' } },
+])('the only voter carries out a command from $from when its etcd is back', async ({ headers }) => {
+  let isBack = false;
+  const voter = fakeHandle();
+  const restarting: FakeHandle['decider'] = (command) => {
+    const working = voter.decider(command);
+    const stopped = storeUnreachable(refused.message, refused);
+    return (
+      working && { ...working, drain: (word) => (isBack ? working.drain(word) : Promise.reject(stopped)) }
+    );
+  };
+  const awaitOnlyStore = async (): Promise<boolean> => {
+    isBack = true;
+    return true;
+  };
+  const call = calledApp(fakeHandle({ decider: restarting, awaitOnlyStore }));
+  const { status } = await call('/v1/nodes/b1/drained', { ...drain, headers });
+  expect([status, voter.commands]).toEqual([200, ['drain b1']]);
+});
