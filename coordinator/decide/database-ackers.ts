@@ -70,7 +70,7 @@ function keepAckers(view: View, snapshot: Snapshot, database: DatabaseView, now:
     .slice(0, mostAckers)
     .map(({ record }) => record.id);
   if (ackers.length === 0 && isStrict(view) && hasFailedAcker(view, database)) return [];
-  if (isDeepStrictEqual(new Set(ackers), new Set(before))) return [];
+  if (isDeepStrictEqual(new Set(ackers), new Set(before))) return recordSafe(view, snapshot, database);
   const names = carriers.filter(({ record }) => ackers.includes(record.id)).map(({ record }) => record.name);
   const sentence =
     names.length === 0
@@ -79,6 +79,17 @@ function keepAckers(view: View, snapshot: Snapshot, database: DatabaseView, now:
   const isSafe = isOnAckers(view, database) && before.every((id) => ackers.includes(id));
   const decision = withSafe({ ...decisionOf(database), ackers }, isSafe);
   return [databaseChange(snapshot, 'database.ackers-changed', decision, sentence)];
+}
+
+/**
+ * Records the report of the primary that its ackers have all confirmed writes. The report itself is lost when the agents
+ * restart, as after a power loss of all machines. Without it, no replica would replace a primary that does not come back.
+ */
+function recordSafe(view: View, snapshot: Snapshot, database: DatabaseView): Change[] {
+  if (database.safe === true || !isOnAckers(view, database)) return [];
+  const sentence = 'each confirmed write is on a replica: if the primary is lost, a replica can take over';
+  const decision = withSafe(decisionOf(database), true);
+  return [databaseChange(snapshot, 'database.ackers-complete', decision, sentence)];
 }
 
 /**

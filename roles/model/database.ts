@@ -56,7 +56,7 @@ export const DatabaseDecision = z.strictObject({
   ackers: z.array(NodeId).max(2).exactOptional(),
   /**
    * True if the ackers had all confirmed writes when this was decided, and the primary has waited for them since. The
-   * primary reports the same after its first acknowledged heartbeat (`facts.details.db.safe`), some seconds later.
+   * primary reports the same after its first acknowledged heartbeat (`facts.details.db.safe`), and the leader records it here.
    * Older versions of muster do not know this field: see `failoverMark`.
    */
   safe: z.literal(true).exactOptional(),

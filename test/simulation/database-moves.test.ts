@@ -22,13 +22,16 @@ describe('a lost database primary that was replaced by the operator', () => {
     'accepts no writes when it $fault and comes back after $seconds s',
     async ({ fault, seconds }) => {
       const cluster = await settledCluster();
-      const former = cluster.node(1);
+      const [former, acker] = [cluster.node(1), cluster.node(5)];
+      // Otherwise a replica would take over without a command.
+      acker.stop('agent');
       disturbances[fault].begin(former, cluster);
       await cluster.advance(10);
       await carryOut(cluster, cluster.node(2), (decider) =>
         decider.movePrimary({ node: 'b4', lost: true, dryRun: false }),
       );
       expect(cluster.node(4).services.database.readOnly).toBe(false);
+      await acker.start();
       await cluster.advance(seconds);
       await disturbances[fault].end(former, cluster);
       expect(await cluster.settle()).toEqual([]);

@@ -13,8 +13,6 @@ async function settledCluster(): Promise<AgentCluster> {
   const cluster = await AgentCluster.start(5);
   expect(await cluster.settle(), 'before the fault').toEqual([]);
   expect(cluster.primary()).toBe(cluster.node(1));
-  // The other nodes hear that one of them has every confirmed write.
-  await cluster.advance(2);
   return cluster;
 }
 
@@ -59,6 +57,20 @@ describe('a database primary', () => {
     await cluster.advance(backSeconds);
     expect(accepts(former)).toBe(false);
     cluster.mend();
+    expect(await cluster.settle()).toEqual([]);
+    cluster.stop();
+  });
+
+  it('that does not come back after a power loss of all machines is replaced, also by its last acker', async () => {
+    const cluster = await settledCluster();
+    const [former, acker, lost] = [cluster.node(1), cluster.node(4), cluster.node(5)];
+    lost.stop('power');
+    await cluster.advance(backSeconds);
+    const others = [cluster.node(2), cluster.node(3), acker];
+    for (const agent of [former, ...others]) agent.stop('power');
+    for (const agent of others) await agent.start();
+    expect(await cluster.until(() => accepts(acker), backSeconds)).toBeDefined();
+    for (const agent of [former, lost]) await agent.start();
     expect(await cluster.settle()).toEqual([]);
     cluster.stop();
   });

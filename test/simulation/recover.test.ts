@@ -87,7 +87,9 @@ it.each([1, 2, 3])(
     for (const name of ['a', 'b', 'c']) await decideName(cluster, other, name);
     await decideName(cluster, minority, 'new');
     cluster.mend();
-    expect(await cluster.settle(growsWithinSeconds)).toEqual([]);
+    // The others have replaced b1 as the database primary. Their later writes are not on b1: the operator must choose.
+    const givenUp = ordinal === 1 ? ['confirmed writes are lost'] : [];
+    expect(await cluster.settle(growsWithinSeconds)).toEqual(givenUp);
     expect(names(cluster)).toEqual(['new', 'new', 'new', 'new']);
     cluster.stop();
   },

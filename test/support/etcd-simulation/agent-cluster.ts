@@ -3,6 +3,7 @@ import type { Finding } from '../../../agent/membership/detector-rules.ts';
 import { encode } from '../../../coordinator/store/codec.ts';
 import { positionOf } from '../../../coordinator/store/seed.ts';
 import { saveSnapshot } from '../../../coordinator/store/snapshot-file.ts';
+import type { Facts } from '../../../roles/model/facts.ts';
 import type { NodeId, NodeRecord } from '../../../roles/model/node.ts';
 import { paths } from '../../../roles/model/paths.ts';
 import type { Random, Snapshot } from '../../../roles/model/ports.ts';
@@ -201,8 +202,11 @@ export class AgentCluster {
       return other.serves && this.passes(agent.id, other.id) ? 'unmanaged' : 'unreachable';
     };
     const others = this.agents.filter((other) => other !== agent);
+    // An agent that has restarted gets the last facts of a silent node from the others.
+    const lastOf = ({ id }: SimAgent): Facts | undefined =>
+      [agent, ...reached].find((one) => id in one.factsOfOthers)?.factsOfOthers[id];
     const facts = others.flatMap((other) => {
-      const found = reached.has(other) ? other.life?.facts.current() : agent.factsOfOthers[other.id];
+      const found = reached.has(other) ? other.life?.facts.current() : lastOf(other);
       return found === undefined ? [] : [[other.id, found] as const];
     });
     agent.hear(

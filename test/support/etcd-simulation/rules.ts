@@ -241,6 +241,10 @@ export class Rules {
         (databaseOf({ entries })?.ackers ?? []).length === Math.min(2, carriers('db') - 1),
         'the database does not have its ackers',
       ],
+      [
+        (databaseOf({ entries })?.ackers ?? []).length === 0 || databaseOf({ entries })?.safe === true,
+        'the decision does not say that the ackers have all confirmed writes',
+      ],
       ...present
         .filter(({ id }) => id === primaryOf({ entries }))
         .map(({ life }) => {

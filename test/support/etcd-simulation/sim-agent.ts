@@ -224,6 +224,7 @@ export class SimAgent {
       this.resume();
     }
     this.life = undefined;
+    this.factsOfOthers = {};
     this.#news = [];
     this.#world.onEvent(this);
     life?.stop.abort();

@@ -1,12 +1,13 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { namesWithRole, type StatusCheck, waitForStatus } from '../../harness/agreement.ts';
 import { statusOf } from '../../harness/cluster.ts';
+import { serversSeenBy } from '../../harness/db-cluster.ts';
 import { expectSuccess } from '../../harness/expect-success.ts';
 import { printFigure } from '../../harness/figure.ts';
 import { eventually, type Lab, openLab } from '../../harness/index.ts';
 import { clusterOf, lineFor, runLine, tokenOn } from '../../harness/join.ts';
 import { muster } from '../../harness/operator.ts';
-import { replacePrimary } from '../../harness/primary.ts';
+import { primaryOn, replacePrimary } from '../../harness/primary.ts';
 import { openProbe, pageArrives } from '../../harness/probe.ts';
 import { vip } from '../../harness/visitors.ts';
 
@@ -63,5 +64,17 @@ describe('two machines and a witness', () => {
     await replacePrimary(b2, [b1], settleMs);
     await b1.start();
     await waitForStatus(lab.machines, complete, settleMs);
+  });
+
+  test('all machines lose power, and the primary does not come back: the replica takes over without a command', async () => {
+    const witness = lab.machine('b3');
+    const isSafe = async (): Promise<boolean> => (await serversSeenBy(witness)).decision?.safe === true;
+    await eventually('the replica has all confirmed writes', isSafe, { deadlineMs: settleMs });
+    const replica = lab.machine((await primaryOn(witness)) === 'b1' ? 'b2' : 'b1');
+    await Promise.all(lab.machines.map((machine) => machine.kill()));
+    await Promise.all([replica.start(), witness.start()]);
+    const isOpen = async (): Promise<boolean> =>
+      (await serversSeenBy(replica)).servers.some(({ server }) => server.serves === 'primary');
+    await eventually(`${replica.name} accepts writes`, isOpen, { deadlineMs: settleMs });
   });
 });

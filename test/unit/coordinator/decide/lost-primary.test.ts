@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { databaseChanges } from '../../../../coordinator/decide/database-ackers.ts';
 import {
   isLostToAckers,
   replaceLostPrimary,
@@ -109,6 +110,20 @@ it.each<{
   expect(changes.map(({ id, transaction }) => [id, transaction.put])).toEqual(
     moves ? [['database.move-started', put]] : [],
   );
+});
+
+it.each<{ when: string; says: Details; decision?: Partial<DatabaseDecision>; records: boolean }>([
+  { when: 'it is about the present decision', says: { safe: String(epoch) }, records: true },
+  { when: 'it is about an earlier decision', says: { safe: '6' }, records: false },
+  { when: 'there is none', says: {}, records: false },
+  { when: 'it is already recorded', says: { safe: String(epoch) }, decision: { safe: true }, records: false },
+])('the report that the ackers have all writes is recorded when $when: $records', (row) => {
+  const view = seen({ says: { serves: 'primary', ...row.says } }, acker, acker);
+  const value = JSON.stringify({ ...decided, ...row.decision });
+  const entries = { [keyOf('database')]: { value, modRevision: epoch } };
+  const changes = databaseChanges(view, { revision: epoch, entries }, new Date('2026-01-02T00:00:00.000Z'));
+  const put = encode({ database: { ...decided, safe: true } });
+  expect(changes.map(({ transaction }) => transaction.put)).toEqual(row.records ? [put] : []);
 });
 
 it('the reason names the acker that does not answer', () => {
