@@ -213,6 +213,8 @@ export class Rules {
     const copies = (role: RoleName): number =>
       agents.filter(({ id, works }) => !works && rolesIn(entries, id).includes(role)).length + carriers(role);
     const voters = members.filter(({ learner }) => !learner);
+    const database = databaseOf({ entries });
+    const ackers = database?.ackers ?? [];
     const rules: readonly (readonly [boolean, string])[] = [
       [etcd.works(), 'etcd does not work'],
       [present.some(({ id }) => id === leaderOf({ entries })), 'there is no leader'],
@@ -237,21 +239,17 @@ export class Rules {
         (role) =>
           [copies(role) >= Math.min(counts[role], agents.length), `${role} is on too few nodes`] as const,
       ),
+      [ackers.length === Math.min(2, carriers('db') - 1), 'the database does not have its ackers'],
       [
-        (databaseOf({ entries })?.ackers ?? []).length === Math.min(2, carriers('db') - 1),
-        'the database does not have its ackers',
-      ],
-      [
-        (databaseOf({ entries })?.ackers ?? []).length === 0 || databaseOf({ entries })?.safe === true,
+        ackers.length === 0 || database?.safe === true,
         'the decision does not say that the ackers have all confirmed writes',
       ],
       ...present
         .filter(({ id }) => id === primaryOf({ entries }))
         .map(({ life }) => {
           const { safe, epoch } = life?.facts.current().details?.db ?? {};
-          const needsAckers = (databaseOf({ entries })?.ackers ?? []).length > 0;
           return [
-            !needsAckers || (safe !== undefined && safe === epoch),
+            ackers.length === 0 || (safe !== undefined && safe === epoch),
             'writes are on one machine only',
           ] as const;
         }),
