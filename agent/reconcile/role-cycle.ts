@@ -67,12 +67,12 @@ export class RoleCycle {
     if (steps.length > 0) onLook(this.#health(input));
     let changed = false;
     const independent = independentUnits([...this.#role.services(input), ...steps.flatMap(serviceOf)]);
-    /** Why a step of an independent service was not carried out, by unit. */
+    /** Why a step of an independent service or a task was not carried out, by unit or task. */
     const troubles = new Map<string, string>();
     for (const group of together(steps)) {
       if (signal.aborted) return undefined;
       const due = group
-        .map((step) => ({ step, subject: independent.has(unitOf(step) ?? '') ? unitOf(step) : undefined }))
+        .map((step) => ({ step, subject: subjectOf(step, independent) }))
         .filter(({ subject }) => subject === undefined || !troubles.has(subject));
       const tries = due.map(async ({ step, subject }) => ({
         subject,
@@ -176,18 +176,19 @@ export class RoleCycle {
   }
 
   /**
-   * A sentence if the step could not be done. The same problem is reported once, not in every cycle. `unit`: that of an
-   * independent service.
+   * A sentence if the step could not be done. The same problem is reported once, not in every cycle. `part`: the unit of an
+   * independent service, or a task.
    */
-  async #try(step: Step, view: View, unit?: string): Promise<string | undefined> {
-    const subject = unit ?? (isPlainFile(step) ? step.file.path : undefined);
+  async #try(step: Step, view: View, part?: string): Promise<string | undefined> {
+    const subject = part ?? (isPlainFile(step) ? step.file.path : undefined);
     try {
       const outcome = await execute(this.#parts, step, view);
       const waits = step.kind === 'await' || step.kind === 'vacant';
       if (!outcome.done) return waits ? await this.#waits(step, outcome.deferred) : outcome.deferred;
       // The end of a wait is not reported, because the step that waited follows.
       if (!waits && outcome.recorded !== true) await this.#journal.tell(stepEvent(this.#role.name, step));
-      if (subject !== undefined) this.#problems.over(subject);
+      // A later step of a task may fail again in each cycle, so its problem stays until the role is done.
+      if (subject !== undefined && step.kind !== 'command') this.#problems.over(subject);
       return undefined;
     } catch (error) {
       return await this.#trouble(asMusterError(error), subject);
@@ -253,7 +254,9 @@ function serviceOf(step: Step): readonly ServiceSpec[] {
   return step.kind === 'service' ? [step.service] : [];
 }
 
-/** The service that a step is for. */
-function unitOf(step: Step): string | undefined {
-  return step.kind === 'file' ? step.file.unit : serviceOf(step)[0]?.unit;
+/** The independent service or the task that a step is for. Undefined if the rest of the plan needs the step. */
+function subjectOf(step: Step, independent: ReadonlySet<string>): string | undefined {
+  if (step.kind === 'command') return step.task;
+  const unit = step.kind === 'file' ? step.file.unit : serviceOf(step)[0]?.unit;
+  return independent.has(unit ?? '') ? unit : undefined;
 }

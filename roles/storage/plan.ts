@@ -9,7 +9,7 @@ import {
 import { mountSeen } from '../model/mount.ts';
 import type { Observed } from '../model/observed.ts';
 import { paths } from '../model/paths.ts';
-import type { Step } from '../model/step.ts';
+import type { CommandStep, Step } from '../model/step.ts';
 import { copies, groupOf, interimCopies, type StorageView } from '../model/storage.ts';
 import { selfOf, type View } from '../model/view.ts';
 import type { RoleInput } from '../role.ts';
@@ -202,15 +202,22 @@ function reloadVolume(view: View, why: string): Step {
   };
 }
 
-/** The steps for the whole volume, and for every node of it. */
+/**
+ * The steps for the whole volume, and for every node of it. They fail while a node cannot be reached, or while the brick on
+ * this node does not run. So they are tasks of their own, and do not delay the repairs that follow them.
+ */
 function wholeVolume(view: View, decision: StorageView, observed: Observed): Step[] {
   const edit = isUp(view, observed) ? dropNfsOption(observed) : [];
   if (edit.length > 0) return [...edit, reloadVolume(view, 'the description of the volume has changed')];
+  const changes = [...sendVolume(view, observed), ...volumeSteps(view, decision, observed)];
   return [
-    ...poolSteps(view, observed),
-    ...sendVolume(view, observed),
-    ...volumeSteps(view, decision, observed),
+    ...poolSteps(view, observed).map((step) => inTask(step.does, step)),
+    ...changes.map((step) => inTask('change the volume', step)),
   ];
+}
+
+function inTask(task: string, step: CommandStep): CommandStep {
+  return { ...step, task };
 }
 
 /** Whether the volume is started, and all its nodes are up. */

@@ -1,6 +1,6 @@
 import { nodeHostname } from '../model/node.ts';
 import type { Observed } from '../model/observed.ts';
-import type { Step } from '../model/step.ts';
+import type { CommandStep } from '../model/step.ts';
 import { carriersOf, type NodeView, type View } from '../model/view.ts';
 import * as commands from './commands.ts';
 import { ownVolume } from './observed.ts';
@@ -10,7 +10,7 @@ import { poolSeen } from './volume.ts';
  * The members of the pool. A node that carries storage joins once its glusterd runs. A node that no longer carries
  * storage, and holds no brick, is removed.
  */
-export function poolSteps(view: View, observed: Observed): Step[] {
+export function poolSteps(view: View, observed: Observed): CommandStep[] {
   const volume = ownVolume(observed);
   if (observed.answers['pool'] === undefined || volume === 'unknown') return [];
   const { known } = poolSeen(observed.answers['pool']);

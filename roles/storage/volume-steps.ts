@@ -1,6 +1,6 @@
 import { type NodeId, nodeHostname } from '../model/node.ts';
 import type { Observed } from '../model/observed.ts';
-import type { Step } from '../model/step.ts';
+import type { CommandStep } from '../model/step.ts';
 import { copies, interimCopies, type StorageView } from '../model/storage.ts';
 import type { View } from '../model/view.ts';
 import * as commands from './commands.ts';
@@ -12,7 +12,7 @@ import { poolSeen, rowOf, type Volume, volumeOptions } from './volume.ts';
  * The steps from the present volume to the decided one. Each step may be interrupted. The next plan then starts from
  * the state that it finds.
  */
-export function volumeSteps(view: View, { bricks, epoch }: StorageView, observed: Observed): Step[] {
+export function volumeSteps(view: View, { bricks, epoch }: StorageView, observed: Observed): CommandStep[] {
   const volume = ownVolume(observed);
   if (volume === 'unknown' || bricks.length === 0) return [];
   const why = 'nodes can mount it only then';
@@ -32,7 +32,12 @@ export function volumeSteps(view: View, { bricks, epoch }: StorageView, observed
 }
 
 /** The steps that change the present bricks to the decided ones. Empty if the change is not safe. */
-function change(view: View, observed: Observed, { bricks: now }: Volume, wanted: readonly NodeId[]): Step[] {
+function change(
+  view: View,
+  observed: Observed,
+  { bricks: now }: Volume,
+  wanted: readonly NodeId[],
+): CommandStep[] {
   const added = wanted.filter((id) => !now.includes(id));
   if (now.includes('') || added.length === 0 || !areConnected(view, observed, added)) return [];
   if (awaitsVolume(view, added) || areOccupied(view, added)) return [];
@@ -46,7 +51,12 @@ function change(view: View, observed: Observed, { bricks: now }: Volume, wanted:
 }
 
 /** Adds the next copy (see `interimCopies`), or space to a volume that has all its copies. */
-function grow(view: View, observed: Observed, now: readonly NodeId[], added: readonly NodeId[]): Step[] {
+function grow(
+  view: View,
+  observed: Observed,
+  now: readonly NodeId[],
+  added: readonly NodeId[],
+): CommandStep[] {
   if (now.length % copies === 0) return [commands.addSpace(added), commands.rebalance()];
   const isComplete =
     now.length === interimCopies && backlogSeen(observed) === 'none' && areComplete(view, now);

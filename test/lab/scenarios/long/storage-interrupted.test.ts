@@ -102,6 +102,19 @@ test('a new machine is lost before the second copy, and another one gets its cop
   }
 });
 
+test('a node cannot be added to the pool, and the only brick is still started again', async () => {
+  await using lab = await openLab({ machines: 3 });
+  const [b1, b3] = [lab.machine('b1'), lab.machine('b3')];
+  await withOneCopy(lab);
+  await refuse(b1, 'output', glusterdPort);
+  await muster(b1, 'settings', 'set', '--yes', 'storage.nodes=2');
+  await told(b1, 0, { id: 'storage.command-failed', about: 'to the GlusterFS pool' }, settleMs);
+
+  await b1.exec(['pkill', '--signal=KILL', '--exact', 'glusterfsd']);
+  await eventually('b3 writes', () => b3.exec(['touch', `${uploads}/new`]), { deadlineMs: settleMs });
+  expect(await b1.readFile(`${filesPath}/uploads/new`)).toBe('');
+});
+
 test.for([
   { when: 'before the second copy', begin: decideCopies },
   { when: 'during the second copy', begin: beginSecondCopy },
