@@ -703,6 +703,8 @@ check_ports() {
     pid=$(pid_of_socket "$inode")
     holder=$(program_of "$pid")
     if [ "$member" = yes ] && is_ours "$pid" "$holder"; then continue; fi
+    # The process may have ended meanwhile, for example because muster restarts it.
+    if [ "$(listening_inode "$port")" != "$inode" ]; then continue; fi
     holders="$holders $holder"
     if [ -z "$pid" ]; then
       problem "port $port is in use by a process that is not visible here" \

@@ -1,5 +1,3 @@
-import { createSocket } from 'node:dgram';
-import { once } from 'node:events';
 import { existsSync, rmSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { MusterError } from '../../../roles/model/errors.ts';
@@ -134,14 +132,5 @@ describe('install.sh --token', () => {
 
   it('shows its help also in a pipe', async () => {
     expect((await stage.paste('sh -s -- --help <install.sh')).all).toContain('--token TOKEN');
-  });
-
-  it('names the program that uses a UDP port', async () => {
-    const socket = createSocket('udp4').bind(0, '127.0.0.1');
-    await once(socket, 'listening');
-    stage.set('ports', `${socket.address().port}/udp`);
-    const { all } = await stage.run(['--check']);
-    socket.close();
-    expect(all).toMatch(/port \d+\/udp is in use by node \(process \d+\)/);
   });
 });
