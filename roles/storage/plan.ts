@@ -204,7 +204,7 @@ function reloadVolume(view: View, why: string): Step {
 
 /**
  * The steps for the whole volume, and for every node of it. They fail while a node cannot be reached, or while the brick on
- * this node does not run. So they are tasks of their own, and do not delay the repairs that follow them.
+ * this node does not run. So they are tasks of their own: the repairs that follow them still run after a failure.
  */
 function wholeVolume(view: View, decision: StorageView, observed: Observed): Step[] {
   const edit = isUp(view, observed) ? dropNfsOption(observed) : [];
