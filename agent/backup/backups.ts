@@ -33,9 +33,9 @@ import {
 } from '../host/restored-server.ts';
 import type { Journal } from '../runtime/journal.ts';
 import { startLoop } from '../runtime/loop.ts';
-import { Problems } from '../runtime/problems.ts';
 import { Serial } from '../runtime/serial-queue.ts';
 import { type CopyParts, copyDatabases, copyFiles, copyLog, forgetCopies } from './copy.ts';
+import { BackupFailures, type Part } from './failures.ts';
 import { removeOwnLocks, whenUnlocked } from './locks.ts';
 import { notRestored, replaceDatabase } from './replace.ts';
 import { copiesIn, type RepositoryParts, repositoryOf, setCredentials, troubleOf } from './repository.ts';
@@ -61,9 +61,6 @@ const keptRestoredMs = 24 * hourMs;
 /** The result of the last check. It is kept for the next start of the agent. */
 const checkPath = `${paths.state}/backup-check.json`;
 
-/** The two kinds of copies: of the binary logs, all the time; and of everything, each night. */
-type Part = 'log' | 'data';
-
 /** Whether a restore has ended earlier than the time between two copies of the logs explains. */
 const isShort = (reached: Date, wanted: Date): boolean =>
   wanted.getTime() - reached.getTime() > 2 * logEveryMs;
@@ -73,15 +70,11 @@ export class Backups {
   /** The replacements of databases in the server of this node, for a node that has restored them. */
   readonly loads: TaskSlot;
   readonly #parts: BackupParts;
-  readonly #problems: Problems;
+  readonly #failures: BackupFailures;
   /** `work`: long tasks, one after another. `log`: what needs the repository for itself for a moment. */
   readonly #queue = new Serial();
   readonly #task: TaskSlot;
   readonly #check: TaskSlot;
-  /** How often each of them has failed in a row. */
-  readonly #failures = new Map<Part, number>();
-  /** Why the copies of the logs or of all data fail now. */
-  readonly #troubles = new Map<Part, string>();
   #copies: readonly Copy[] = [];
   /** The target that was opened. Undefined after a failure, and while another node makes the backups. */
   #opened: string | undefined;
@@ -94,18 +87,18 @@ export class Backups {
 
   constructor(parts: BackupParts) {
     this.#parts = parts;
-    this.#problems = new Problems(parts.journal);
+    this.#failures = new BackupFailures(parts.clock, parts.journal);
     const slot = (): TaskSlot => new TaskSlot(parts.clock);
     [this.#task, this.#check, this.loads] = [slot(), slot(), slot()];
   }
 
   /** What the other nodes need to know about the backups, as details of the role `db`. */
   words(): Details {
-    if (this.#opened === undefined && this.#troubles.size === 0) return {};
-    const backup = [...this.#troubles.values()][0] ?? 'works';
+    const cause = this.#failures.cause();
+    if (this.#opened === undefined && cause === undefined) return {};
     const check = this.#check.last();
     return {
-      backup: backup.slice(0, longestDetail),
+      backup: (cause ?? 'works').slice(0, longestDetail),
       ...(check?.state === 'failed' ? { check: check.sentence.slice(0, longestDetail) } : {}),
     };
   }
@@ -129,6 +122,12 @@ export class Backups {
     await Promise.all([
       loop('log', logEveryMs, (view) => this.#copyLog(view)),
       loop('data', lookEveryMs, (view) => this.#queue.run('work', () => this.#copyIfDue(view))),
+      startLoop({
+        ...this.#parts,
+        periodMs: lookEveryMs,
+        run: () => this.#failures.reportOverdue().then(() => false),
+        onError: (error) => this.#failed('log', error),
+      }).ended,
     ]);
   }
 
@@ -179,7 +178,7 @@ export class Backups {
   async #copyLog(view: View): Promise<void> {
     const repository = await this.#repository(view);
     await this.#queue.run('log', () => copyLog(this.#parts, repository));
-    this.#works('log');
+    this.#failures.clear('log');
   }
 
   async #copyIfDue(view: View): Promise<void> {
@@ -196,7 +195,7 @@ export class Backups {
       if (this.#filesMs < longestFilesMs) await this.#copyFiles(repository);
       await this.#forget(repository, view, false);
     }
-    this.#works('data');
+    this.#failures.clear('data');
   }
 
   /** The check would delete a restored copy, which an operator may still need. */
@@ -213,7 +212,7 @@ export class Backups {
       if (!(error instanceof LockedError)) throw error;
     });
     await this.#list(repository);
-    this.#works('data');
+    this.#failures.clear('data');
   }
 
   async #copyFiles(repository: Repository): Promise<void> {
@@ -310,36 +309,18 @@ export class Backups {
   /** Another node makes the backups now. */
   async #rest(part: Part, view: View | undefined): Promise<void> {
     this.#opened = undefined;
-    this.#failures.clear();
-    this.#troubles.clear();
-    this.#problems.over();
+    this.#failures.clear('log');
+    this.#failures.clear('data');
     if (part === 'data' && this.#mayHaveLocks)
       this.#mayHaveLocks = !(await this.#queue.run('work', () => removeOwnLocks(this.#parts, view)));
-  }
-
-  #works(part: Part): void {
-    this.#failures.delete(part);
-    this.#troubles.delete(part);
-    this.#problems.over(part);
   }
 
   async #failed(part: Part, error: unknown): Promise<void> {
     if (this.#parts.signal.aborted) return;
     // The repository may be gone, for example with the common files. It is then created again.
     this.#opened = undefined;
-    const failures = (this.#failures.get(part) ?? 0) + 1;
-    this.#failures.set(part, failures);
-    // A server that restarts, or a mount that is not ready yet, is no problem. The copy is repeated within a minute.
-    if (failures === 1) return;
-    if (part === 'data') this.#pausedUntilMs = this.#parts.clock.monotonicMs() + pauseAfter(failures);
-    const reason = reasonOf(error);
-    this.#troubles.set(part, reason);
-    const event = {
-      kind: 'error',
-      role: 'db',
-      id: 'backup.failed',
-      sentence: `the backup failed: ${reason}`,
-    } as const;
-    await this.#problems.report(event, { subject: part });
+    const failures = await this.#failures.add(part, reasonOf(error));
+    if (part === 'data' && failures > 1)
+      this.#pausedUntilMs = this.#parts.clock.monotonicMs() + pauseAfter(failures);
   }
 }

@@ -27,6 +27,9 @@ function environmentOf({ target, password, environment }: Repository): Readonly<
     RESTIC_REPOSITORY: target,
     RESTIC_PASSWORD: password,
     RESTIC_CACHE_DIR: `${paths.state}/restic-cache`,
+    // With this feature, restic 0.18 (Debian 13) repeats a failing request for 15 minutes before it names the cause.
+    // Without it, restic gives up after about a minute, like 0.14. muster repeats the copy itself.
+    RESTIC_FEATURES: 'backend-error-redesign=false',
     // restic reads and prints times in this zone.
     TZ: 'UTC',
   };

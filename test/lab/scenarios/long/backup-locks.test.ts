@@ -49,6 +49,10 @@ async function lockOn(machine: LabMachine): Promise<void> {
   await eventually('restic has its lock', () => machine.exec(['test', '-e', '/run/locked']), { deadlineMs });
 }
 
+async function backupRisk(): Promise<string | undefined> {
+  return (await statusOf(b1)).risks.find(({ code }) => code === 'backup-failed')?.sentence;
+}
+
 test('a database is restored while a machine without power has locked the backups', async () => {
   await lockOn(other);
   await other.kill();
@@ -107,10 +111,35 @@ test('muster backup now gets its result although the agent that does the work is
   expect(await b1.readFile('/run/said')).toContain('the backup is complete');
 });
 
+test('muster backup now says that the target has become read-only', async () => {
+  const onAll = (script: string): Promise<unknown> =>
+    Promise.all(lab.machines.map((machine) => machine.exec(['sh', '-c', script])));
+  const backUp = (): Promise<unknown> => b1.exec(['muster', 'backup', 'now'], { timeoutMs: deadlineMs });
+  await onAll('mkdir /mnt/backups; mount -t tmpfs none /mnt/backups');
+  await muster(b1, 'settings', 'set', '--yes', 'backup.target=/mnt/backups');
+  await eventually('the target is in use', () => maker.exec(['test', '-d', '/mnt/backups/locks']), {
+    deadlineMs,
+  });
+  await backUp();
+  await onAll('mount --bind -o ro /mnt/backups /mnt/backups');
+  await expect(backUp()).rejects.toThrow('read-only file system');
+  await onAll('umount --lazy /mnt/backups');
+  await backUp();
+  await eventually('the backups work again', async () => (await backupRisk()) === undefined, { deadlineMs });
+});
+
 test('a target that does not answer is named, and not the node that waits for it', async () => {
   await maker.exec(['mv', '/usr/bin/restic', '/usr/bin/restic.real']);
   await maker.writeFile('/usr/bin/restic', '#!/bin/sh\nexec sleep infinity');
   await maker.exec(['chmod', '755', '/usr/bin/restic']);
   const { stdout } = await muster(b1, 'backup', 'ls', '--json');
   expect(stdout).toContain('the target did not answer');
+});
+
+test('muster status shows a copy that never ends', async () => {
+  await eventually('there is a risk', async () => (await backupRisk()) !== undefined, {
+    deadlineMs: 2 * deadlineMs,
+    everyMs: 5_000,
+  });
+  expect(await backupRisk()).toContain('the target is slow or does not answer');
 });
