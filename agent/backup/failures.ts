@@ -8,6 +8,9 @@ export type Part = 'log' | 'data';
 /** A copy of the logs takes seconds. It may wait for the nightly prune, which takes longer. */
 const overdueMinutes = 5;
 
+/** restic's file names differ in each attempt, and leave no room for the cause in the status. */
+const fileName = /[0-9a-f]{64}(-(tmp|restic-temp)-\w+)?/g;
+
 /** Knows why the backups of this node fail now, and records each cause once. */
 export class BackupFailures {
   readonly #clock: Clock;
@@ -42,7 +45,7 @@ export class BackupFailures {
     const count = (this.#counts.get(part) ?? 0) + 1;
     this.#counts.set(part, count);
     // A server that restarts, or a mount that is not ready yet, is no problem. The copy is repeated within a minute.
-    if (count > 1) await this.#report(part, cause);
+    if (count > 1) await this.#report(part, cause.replace(fileName, '…'));
     return count;
   }
 

@@ -38,3 +38,14 @@ test.each<{ what: string; steps: Step[]; cause?: string; told: string[] }>([
   expect(failures.cause()).toBe(cause);
   expect(sentences).toEqual(told.map((one) => `the backup failed: ${one}`));
 });
+
+test('a cause is recorded once, without the names of the files of restic', async () => {
+  const sentences: string[] = [];
+  const failures = new BackupFailures(new FakeClock(), {
+    tell: async ({ sentence }) => void sentences.push(sentence),
+  });
+  for (const digit of ['1', '2', '3'])
+    await failures.add('log', `open /mnt/locks/${digit.repeat(64)}-tmp-${digit}: read-only file system`);
+  expect(failures.cause()).toBe('open /mnt/locks/…: read-only file system');
+  expect(sentences).toHaveLength(1);
+});
