@@ -25,7 +25,7 @@ async function backupsOn(machine: LabMachine): Promise<BackupsReport> {
   return JSON.parse((await muster(machine, 'backup', 'ls', '--json')).stdout) as BackupsReport;
 }
 
-/** The rows from before a moment, as text. The time of a row is that of its transaction. */
+/** The rows from before a moment, as text. */
 const rowsBefore = (moment: string): string =>
   `SELECT GROUP_CONCAT(run, ' ', n, ' ', at ORDER BY run, n) AS found FROM shop.ledger WHERE at < '${moment}'`;
 
@@ -69,17 +69,19 @@ describe('backups', () => {
       b2,
       'CREATE TRIGGER shop.kept BEFORE UPDATE ON shop.ledger FOR EACH ROW SET NEW.n = NEW.n',
     );
-    const writing = await startSqlLoad(b1, {
-      ...account,
-      port: writesPort,
-      perSecond: rowsPerSecond,
-      writes: { run: 1 },
-    });
-    await pause(writeMs);
+    const write = async (run: number): Promise<void> => {
+      const load = { ...account, port: writesPort, perSecond: rowsPerSecond, writes: { run } };
+      const writing = await startSqlLoad(b1, load);
+      await pause(writeMs);
+      await writing.stop();
+    };
+    // No write is open at the moment: a row has the time of its start, but a restore follows the order of the commits.
+    await write(1);
+    await pause(1_001 - (Date.now() % 1_000));
     const moment = `${new Date().toISOString().slice(0, 19)}Z`;
     const inSql = moment.replace('T', ' ').replace('Z', '');
-    await pause(writeMs);
-    await writing.stop();
+    await queryServer(b2, 'INSERT INTO shop.ledger (run, n) VALUES (2, 0)');
+    await write(3);
     await queryServer(b2, 'SET GLOBAL group_concat_max_len = 10000000');
     const [expected] = await queryServer<{ found: string }>(b2, rowsBefore(inSql));
     expect(expected?.found.split(',').length).toBeGreaterThan(rowsPerSecond);
