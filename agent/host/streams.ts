@@ -89,9 +89,15 @@ function failed([program, verb = '']: Argv, errors: string, ending: string): Mus
   const lines = errors.split('\n').map((line) => line.trim());
   const why =
     lines.find((line) => /^(Fatal|ERROR|error:)/.test(line)) ?? lines.findLast((line) => line !== '');
+  // restic 0.14 may name the cause only while it repeats a request.
+  const cause = lines
+    .findLast((line) => line.includes('returned error, retrying'))
+    ?.split(': ')
+    .at(-1);
+  const before = cause === undefined || why?.includes(cause) === true ? '' : `; before that: ${cause}`;
   return new MusterError('command-failed', {
     what: `${program} ${verb} failed`,
-    why: why ?? ending,
+    why: `${why ?? ending}${before}`,
     next: 'df -h, then run the same command again',
   });
 }
