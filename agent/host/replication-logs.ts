@@ -31,7 +31,7 @@ export interface LoggedTransaction {
   readonly gtid: string;
   /** In bytes, from the beginning of the file. */
   readonly offset: number;
-  /** When it was committed, in seconds since 1970. */
+  /** When its last statement began, in seconds since 1970. The log is in the order of the commits, so this can go back. */
   readonly seconds: number;
   /** Whether it only changed rows in muster's own tables, as the heartbeats of the primary do. */
   readonly isInternal: boolean;
