@@ -31,13 +31,26 @@ test('a program that reads a stream is killed when the stream fails, so it never
   await expect(readFile(path)).rejects.toMatchObject({ code: 'ENOENT' });
 });
 
+const retry = 'Save(<lock/a>) returned error, retrying after 1.2s: open a: read-only file system';
+
 test.each([
   {
     what: 'a failed program',
     text: 'echo start >&2; echo "Fatal: wrong password" >&2; echo end >&2; exit 1',
+    why: 'Fatal: wrong password',
   },
-])('the error of $what has its own reason', async ({ text }) => {
-  const failed = { code: 'command-failed', why: 'Fatal: wrong password' };
+  {
+    what: 'restic 0.14',
+    text: `echo "${retry}" >&2; echo "no lock" >&2; exit 1`,
+    why: 'no lock; before that: read-only file system',
+  },
+  {
+    what: 'restic 0.18',
+    text: `echo "${retry}" >&2; echo "no lock: open b: read-only file system" >&2; exit 1`,
+    why: 'no lock: open b: read-only file system',
+  },
+])('the error of $what has its own reason', async ({ text, why }) => {
+  const failed = { code: 'command-failed', why };
   await expect(runLong(['sh', '-c', text], { signal })).rejects.toMatchObject(failed);
   await expect(feed(['sh', '-c', text], pieces('x'), { signal })).rejects.toMatchObject(failed);
   const read = async (): Promise<void> => {
