@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { type Client, createClient } from '../../../coordinator/cli/client.ts';
-import { type StatusReport, socketPath } from '../../../coordinator/protocol/cluster.ts';
+import { type Risk, type StatusReport, socketPath } from '../../../coordinator/protocol/cluster.ts';
 import type { Event } from '../../../roles/model/event.ts';
 import { scaled } from '../core/pace.ts';
 import { socketIn } from '../machine/socket.ts';
-import { eventually } from './eventually.ts';
+import { eventually, type WaitOptions } from './eventually.ts';
 import type { LabMachine } from './machine.ts';
 
 const checkout = join(import.meta.dirname, '../../..');
@@ -54,6 +54,15 @@ export async function clientOf(machine: LabMachine): Promise<Client> {
 /** The status of the cluster, as `muster status` on this machine reports it. */
 export async function statusOf(machine: LabMachine): Promise<StatusReport> {
   return (await clientOf(machine)).status();
+}
+
+/** Waits until the status of a machine has a risk with this code. Returns the risk. */
+export function waitForRisk(machine: LabMachine, wanted: string, options: WaitOptions): Promise<Risk> {
+  return eventually(
+    `${machine.name} reports ${wanted}`,
+    async () => (await statusOf(machine)).risks.find(({ code }) => code === wanted),
+    options,
+  );
 }
 
 /** The events of a machine, oldest first, as `muster events` lists them. */

@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
 import { type AlertHook, openAlertHook } from '../../harness/alert-hook.ts';
-import { statusOf } from '../../harness/cluster.ts';
+import { waitForRisk } from '../../harness/cluster.ts';
 import { queryServer } from '../../harness/db-servers.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { clusterOf } from '../../harness/join.ts';
@@ -39,13 +39,6 @@ async function during(machine: LabMachine, begin: string, end: string): Promise<
 
 const filter = (machine: LabMachine, table: string, chain: string): Promise<void> =>
   during(machine, `nft 'table ${table} { chain faults { type ${chain}; }; }'`, `nft delete table ${table}`);
-
-const untilRisk = (machine: LabMachine, wanted: string): Promise<true> =>
-  eventually(
-    `${machine.name} reports ${wanted}`,
-    async () => (await statusOf(machine)).risks.some(({ code }) => code === wanted),
-    { deadlineMs: settleMs, everyMs: 1_000 },
-  );
 
 const makePrimary = (name: string): Promise<unknown> =>
   eventually(
@@ -216,7 +209,7 @@ describe('two nodes', () => {
   test('a replica without the last writes is promoted by force', async () => {
     await makePrimary('b2');
     await b1.exec(['systemctl', 'mask', '--now', 'mariadb']);
-    await untilRisk(b2, 'no-acker');
+    await waitForRisk(b2, 'no-acker', { deadlineMs: settleMs, everyMs: 1_000 });
     await queryServer(b2, "INSERT INTO shop.entries (name, text) VALUES ('alone', 'alone')");
     await b2.kill();
     await b1.exec(['systemctl', 'unmask', 'mariadb']);

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { clientOf, install, statusOf, waitUntilHealthy } from '../../harness/cluster.ts';
+import { clientOf, install, statusOf, waitForRisk, waitUntilHealthy } from '../../harness/cluster.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { joinAll } from '../../harness/join.ts';
 import { waitForCopies } from '../../harness/missing.ts';
@@ -47,10 +47,6 @@ async function lockOn(machine: LabMachine): Promise<void> {
     holdLock,
   ]);
   await eventually('restic has its lock', () => machine.exec(['test', '-e', '/run/locked']), { deadlineMs });
-}
-
-async function backupRisk(): Promise<string | undefined> {
-  return (await statusOf(b1)).risks.find(({ code }) => code === 'backup-failed')?.sentence;
 }
 
 test('a database is restored while a machine without power has locked the backups', async () => {
@@ -125,7 +121,11 @@ test('muster backup now says that the target has become read-only', async () => 
   await expect(backUp()).rejects.toThrow('read-only file system');
   await onAll('umount --lazy /mnt/backups');
   await backUp();
-  await eventually('the backups work again', async () => (await backupRisk()) === undefined, { deadlineMs });
+  await eventually(
+    'the backups work again',
+    async () => !(await statusOf(b1)).risks.some(({ code }) => code === 'backup-failed'),
+    { deadlineMs },
+  );
 });
 
 test('a target that does not answer is named, and not the node that waits for it', async () => {
@@ -137,9 +137,6 @@ test('a target that does not answer is named, and not the node that waits for it
 });
 
 test('muster status shows a copy that never ends', async () => {
-  await eventually('there is a risk', async () => (await backupRisk()) !== undefined, {
-    deadlineMs: 2 * deadlineMs,
-    everyMs: 5_000,
-  });
-  expect(await backupRisk()).toContain('the target is slow or does not answer');
+  const risk = await waitForRisk(b1, 'backup-failed', { deadlineMs: 2 * deadlineMs, everyMs: 5_000 });
+  expect(risk.sentence).toContain('the target is slow or does not answer');
 });

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import type { NodeId } from '../../../../roles/model/node.ts';
-import { statusOf } from '../../harness/cluster.ts';
+import { waitForRisk } from '../../harness/cluster.ts';
 import { DbCluster, moveMs, settleMs, summaryOf } from '../../harness/db-cluster.ts';
 import {
   databaseDecisionOn,
@@ -211,11 +211,7 @@ describe('the databases of three machines', () => {
     const acker = stage.otherThan(lost);
     await acker.kill();
     await lost.kill();
-    const risk = await eventually(
-      'status says why no replica takes over',
-      async () => (await statusOf(b1)).risks.find(({ code }) => code === 'primary-lost'),
-      { deadlineMs: moveMs },
-    );
+    const risk = await waitForRisk(b1, 'primary-lost', { deadlineMs: moveMs });
     expect(risk.sentence).toContain('without your command');
     await Promise.all([acker.start(), lost.start()]);
     await stage.waitUntilReady();

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
-import { eventsOf, statusOf } from '../../harness/cluster.ts';
+import { eventsOf, statusOf, waitForRisk } from '../../harness/cluster.ts';
 import { DbCluster, moveMs, serversSeenBy, settleMs, summaryOf } from '../../harness/db-cluster.ts';
 import { queryServer } from '../../harness/db-servers.ts';
 import { printFigure } from '../../harness/figure.ts';
@@ -12,14 +12,6 @@ import { fillDisk, useOwnDisk } from '../../harness/own-disk.ts';
 import { primaryOn } from '../../harness/primary.ts';
 import { pageArrives } from '../../harness/probe.ts';
 import { vip } from '../../harness/visitors.ts';
-
-/** Waits until a machine reports a risk, and returns the next command. */
-const riskOn = (machine: LabMachine, code: string): Promise<string> =>
-  eventually(
-    `${machine.name} reports ${code}`,
-    async () => (await statusOf(machine)).risks.find((risk) => risk.code === code)?.next,
-    { deadlineMs: moveMs },
-  );
 
 const eventOn = (machine: LabMachine, id: string): Promise<true> =>
   eventually(
@@ -110,7 +102,7 @@ describe('disks and restored machines', () => {
     const report = await writing.stop();
     const restore = `cd / && find srv/mysql -mindepth 1 -delete; rm -rf ${folders.join(' ')}; tar -xpf /srv/night.tar`;
     await whileStopped(['sh', '-c', restore]);
-    await riskOn(b1, 'primary-outdated');
+    await waitForRisk(b1, 'primary-outdated', { deadlineMs: moveMs });
     const { servers } = await serversSeenBy(b1);
     expect(servers.find((one) => one.name === primary.name)?.server.serves).toBe('outdated');
     await untilMoved(primary);
@@ -139,7 +131,8 @@ describe('a frozen disk below one of three copies of the common files', () => {
     await b3.exec(['fsfreeze', '-f', '/srv']);
     const frozenMs = performance.now();
     try {
-      expect(await riskOn(b1, 'disk-silent')).toContain('b3');
+      const { next } = await waitForRisk(b1, 'disk-silent', { deadlineMs: moveMs });
+      expect(next).toContain('b3');
       const before = await writing.count();
       await eventually('files are written again', async () => (await writing.count()) > before + 20, {
         deadlineMs: moveMs,

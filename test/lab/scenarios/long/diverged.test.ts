@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { paths } from '../../../../roles/model/paths.ts';
-import { eventsOf, install, statusOf, waitUntilHealthy } from '../../harness/cluster.ts';
+import { eventsOf, install, statusOf, waitForRisk, waitUntilHealthy } from '../../harness/cluster.ts';
 import { createLedger, moveMs, serversSeenBy, settleMs } from '../../harness/db-cluster.ts';
 import { openServer, queryServer, rowsOf } from '../../harness/db-servers.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
@@ -36,11 +36,7 @@ async function waitUntilFollowed(primary: LabMachine): Promise<void> {
 
 /** The file that `muster status` names for b2, and its text. */
 async function savedOnB2(): Promise<{ readonly path: string; readonly text: string }> {
-  const risk = await eventually(
-    'status names the file with the writes of b2',
-    async () => (await statusOf(b1)).risks.find(({ code }) => code === 'own-writes-saved'),
-    { deadlineMs: settleMs },
-  );
+  const risk = await waitForRisk(b1, 'own-writes-saved', { deadlineMs: settleMs });
   expect(risk.sentence).toContain('b2');
   const path = new RegExp(`less (${paths.savedWrites}/\\S+\\.sql)`).exec(risk.next)?.[1] ?? '';
   const { stdout: mode } = await b2.exec(['stat', '--format=%a %U', path, paths.savedWrites]);

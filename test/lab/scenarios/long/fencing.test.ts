@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { statusOf } from '../../harness/cluster.ts';
+import { waitForRisk } from '../../harness/cluster.ts';
 import { DbCluster, settleMs } from '../../harness/db-cluster.ts';
 import { databaseDecisionOn, openServer, queryServer, stateOf } from '../../harness/db-servers.ts';
 import { eventually, type LabMachine } from '../../harness/index.ts';
@@ -33,17 +33,10 @@ describe('a primary whose replicas do not answer', () => {
       .finally(() => connection.destroy());
   }
 
-  const untilRisk = (machine: LabMachine, wanted: string): Promise<true> =>
-    eventually(
-      `${machine.name} reports ${wanted}`,
-      async () => (await statusOf(machine)).risks.some(({ code }) => code === wanted),
-      { deadlineMs: settleMs },
-    );
-
   /** A write that waits gets no confirmation. Later the server answers again, but accepts no writes. */
   async function expectFence(primary: LabMachine, row: number): Promise<void> {
     expect(await write(primary, row)).toBe('PROTOCOL_CONNECTION_LOST');
-    await untilRisk(primary, 'primary-fenced');
+    await waitForRisk(primary, 'primary-fenced', { deadlineMs: settleMs });
     await eventually('the server answers reads', () => stateOf(primary), { deadlineMs: settleMs });
     expect(await write(primary, -row)).toBe('ER_OPTION_PREVENTS_STATEMENT');
   }
@@ -83,12 +76,12 @@ describe('a primary whose replicas do not answer', () => {
     await muster(primary, 'settings', 'set', '--yes', 'db.durability=strict');
     for (const other of othersThan(primary)) await signalService(other, 'mariadb', 'STOP');
     const written = write(primary, 3);
-    await untilRisk(primary, 'writes-wait');
+    await waitForRisk(primary, 'writes-wait', { deadlineMs: settleMs });
     expect((await databaseDecisionOn(primary))?.ackers).toHaveLength(2);
     expect(await Promise.race([written, Promise.resolve('waits')])).toBe('waits');
     await muster(primary, 'settings', 'set', '--yes', 'db.durability=available');
     expect(await written).toBe('confirmed');
-    await untilRisk(primary, 'no-acker');
+    await waitForRisk(primary, 'no-acker', { deadlineMs: settleMs });
     for (const other of othersThan(primary)) await signalService(other, 'mariadb', 'CONT');
     await stage.waitUntilReady();
     await stage.waitUntilEqual();

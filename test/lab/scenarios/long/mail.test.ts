@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { madePair } from '../../../support/made-certificates.ts';
 import { GATEWAY } from '../../core/address.ts';
-import { statusOf } from '../../harness/cluster.ts';
+import { waitForRisk } from '../../harness/cluster.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { clusterOf } from '../../harness/join.ts';
 import { MailRelay, type ReceivedMail } from '../../harness/mail-relay.ts';
@@ -60,12 +60,6 @@ describe('mails of applications', () => {
     eventually(`a mail to ${to} arrives`, async () => at.mails.find((mail) => mail.to.includes(to)), {
       deadlineMs: arriveMs,
     });
-  const waitForRisk = (code: string): Promise<true> =>
-    eventually(
-      `muster status reports ${code}`,
-      async () => ((await statusOf(b1)).risks.some((risk) => risk.code === code) ? true : undefined),
-      { deadlineMs: arriveMs },
-    );
   const waitForLog = (name: string, words: string): Promise<true> =>
     eventually(
       `the log says ${words}`,
@@ -86,7 +80,7 @@ describe('mails of applications', () => {
       await muster(b1, 'app', 'create', name, '--domain', `${name}.example`);
     expect(await deploy('shop')).toContain('muster settings set mail.relay=');
     expect(await ask('shop')).toBe('not sent');
-    await waitForRisk('mail-no-relay');
+    await waitForRisk(b1, 'mail-no-relay', { deadlineMs: arriveMs });
     await waitForLog('shop', 'there is no mail relay');
   });
 
@@ -126,7 +120,7 @@ describe('mails of applications', () => {
   test('mails wait while the relay is away', async () => {
     await relay.stop();
     expect(await ask('shop', '/to.php?to=late@example.org')).toBe('sent');
-    await waitForRisk('mail-waiting');
+    await waitForRisk(b1, 'mail-waiting', { deadlineMs: arriveMs });
     await relay.start();
     await arrived(relay, 'late@example.org');
   });

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type StatusCheck, waitForStatus } from '../../harness/agreement.ts';
-import { install, statusOf, waitUntilHealthy } from '../../harness/cluster.ts';
+import { install, waitForRisk, waitUntilHealthy } from '../../harness/cluster.ts';
 import { installEmulated, joinEmulated } from '../../harness/emulated.ts';
 import { readyServers } from '../../harness/haproxy.ts';
 import { eventually, type Lab, type LabMachine, openLab, startLoad } from '../../harness/index.ts';
@@ -33,14 +33,6 @@ const pauseMs = 1_000;
 const bothReady: StatusCheck = (nodes) =>
   nodes.length === 2 &&
   nodes.every(({ verdict, roles }) => verdict === 'alive' && roles.every(({ state }) => state === 'ready'));
-
-/** Waits for a risk and returns its sentence. */
-const riskOn = (machine: LabMachine, wanted: string): Promise<string> =>
-  eventually(
-    `status reports the risk ${wanted}`,
-    async () => (await statusOf(machine)).risks.find(({ code }) => code === wanted)?.sentence,
-    { deadlineMs: settleMs },
-  );
 
 /** The answer of a machine's own web server about an upload, and its status. 0 if there was no answer. */
 async function ask(
@@ -147,7 +139,8 @@ describe('common files over NFS', () => {
     await waitUntilHealthy(b3, settleMs);
     await b3.exec(['sh', '-c', `echo here > ${shared}/before`]);
     await muster(b3, 'settings', 'set', '--yes', 'storage.driver=nfs');
-    expect(await riskOn(b3, 'no-nfs')).toContain('the kernel of b3');
+    const risk = await waitForRisk(b3, 'no-nfs', { deadlineMs: settleMs });
+    expect(risk.sentence).toContain('the kernel of b3');
     expect(await b3.readFile(`${shared}/before`)).toBe('here\n');
     await b3.kill();
   });
@@ -170,7 +163,8 @@ describe('common files over NFS', () => {
       await found(b2, 'first');
       expect(await upload(b2, 'second')).toContain(201);
       expect(await download(b1, 'second')).toBe('second');
-      expect(await riskOn(b1, 'one-copy')).toContain('on b1');
+      const risk = await waitForRisk(b1, 'one-copy', { deadlineMs: settleMs });
+      expect(risk.sentence).toContain('on b1');
     },
     storyMs,
   );
@@ -213,7 +207,8 @@ describe('common files over NFS', () => {
         },
       );
       await b1.kill();
-      expect(await riskOn(b2, 'files-away')).toContain('on b1');
+      const risk = await waitForRisk(b2, 'files-away', { deadlineMs: settleMs });
+      expect(risk.sentence).toContain('on b1');
       await eventually('some uploads fail', async () => uploads.refused.length > 2, { deadlineMs: settleMs });
       const [before, begunMs] = [uploads.kept.length, performance.now()];
       await b1.start();
