@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
 import { clientOf, install, statusOf, waitForRisk, waitUntilHealthy } from '../../harness/cluster.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { joinAll } from '../../harness/join.ts';
@@ -36,9 +37,11 @@ afterAll(async () => lab.close());
 async function lockOn(machine: LabMachine): Promise<void> {
   const { password, target } = await (await clientOf(b1)).backupKey();
   const variables = [`--setenv=RESTIC_REPOSITORY=${target}`, `--setenv=RESTIC_PASSWORD=${password}`];
+  await machine.exec(['rm', '-f', '/run/never', '/run/locked']);
   await machine.exec([
     'systemd-run',
     '--unit=lock',
+    '--collect',
     '-p',
     'KillSignal=SIGINT',
     ...variables,
@@ -48,6 +51,19 @@ async function lockOn(machine: LabMachine): Promise<void> {
   ]);
   await eventually('restic has its lock', () => machine.exec(['test', '-e', '/run/locked']), { deadlineMs });
 }
+
+test('the backups go on when a node loses the common files while it has locked them', async () => {
+  await lockOn(other);
+  await muster(b1, 'role', 'forbid', other.name, 'web');
+  try {
+    const { stdout } = await b1.exec(['muster', 'backup', 'now'], { timeoutMs: deadlineMs });
+    expect(stdout).toContain('complete');
+  } finally {
+    await other.exec(['sh', '-c', 'systemctl kill --signal=KILL lock; systemctl stop lock; true']);
+    await muster(b1, 'role', 'auto', other.name, 'web');
+    await waitForStatus(lab.machines, allHealthy(3), deadlineMs);
+  }
+});
 
 test('a database is restored while a machine without power has locked the backups', async () => {
   await lockOn(other);
