@@ -14,13 +14,7 @@ import { paths } from '../../roles/model/paths.ts';
 import type { Random } from '../../roles/model/ports.ts';
 import { jsonOf } from '../../roles/model/text.ts';
 import { nameOf, type View } from '../../roles/model/view.ts';
-import {
-  LockedError,
-  listCopies,
-  openRepository,
-  type Repository,
-  removeStaleLocks,
-} from '../host/restic.ts';
+import { LockedError, listCopies, openRepository, type Repository } from '../host/restic.ts';
 import { findRestored } from '../host/restored-database.ts';
 import {
   checkRestored,
@@ -36,7 +30,7 @@ import { startLoop } from '../runtime/loop.ts';
 import { Serial } from '../runtime/serial-queue.ts';
 import { type CopyParts, copyDatabases, copyFiles, copyLog, forgetCopies } from './copy.ts';
 import { BackupFailures, type Part } from './failures.ts';
-import { removeOwnLocks, whenUnlocked } from './locks.ts';
+import { removeOwnLocks, removeUnusedLocks, whenUnlocked } from './locks.ts';
 import { notRestored, replaceDatabase } from './replace.ts';
 import { copiesIn, type RepositoryParts, repositoryOf, setCredentials, troubleOf } from './repository.ts';
 import { restoreDatabases } from './restore.ts';
@@ -288,8 +282,7 @@ export class Backups {
     await this.#queue.run('open', async () => {
       if (this.#opened === repository.target) return;
       await openRepository(repository, this.#parts.signal);
-      // An agent that was killed may have left a lock.
-      await removeStaleLocks(repository, this.#parts.signal);
+      await removeUnusedLocks(repository, view, this.#parts.signal);
       await this.#list(repository);
       this.#opened = repository.target;
     });

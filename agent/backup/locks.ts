@@ -1,7 +1,7 @@
-import { canBackUp } from '../../coordinator/decide/backups.ts';
+import { canBackUp, hostsWithoutBackups } from '../../coordinator/decide/backups.ts';
 import type { Clock } from '../../roles/model/ports.ts';
 import type { View } from '../../roles/model/view.ts';
-import { LockedError, removeStaleLocks } from '../host/restic.ts';
+import { LockedError, type Repository, removeLocksOf, removeStaleLocks } from '../host/restic.ts';
 import { type RepositoryParts, repositoryOf } from './repository.ts';
 
 /** A machine that returns removes its lock in the first or second of its turns, which are a minute apart. */
@@ -43,4 +43,18 @@ export async function removeOwnLocks(
     // The node that makes the backups reports what is wrong with the target.
     return false;
   }
+}
+
+/**
+ * Removes the locks that nobody uses: those of a killed agent on this machine, and those of nodes that have unmounted the
+ * common files with the backups. Such a node cannot remove its own. Throws `command-failed`.
+ */
+export async function removeUnusedLocks(
+  repository: Repository,
+  view: View,
+  signal: AbortSignal,
+): Promise<void> {
+  await removeStaleLocks(repository, signal);
+  const hosts = hostsWithoutBackups(view);
+  if (hosts.length > 0) await removeLocksOf(repository, hosts, signal);
 }

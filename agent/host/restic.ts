@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { MusterError } from '../../roles/model/errors.ts';
 import { paths } from '../../roles/model/paths.ts';
+import { jsonOf } from '../../roles/model/text.ts';
 import { feed, runLong, streamOf } from './streams.ts';
 
 /** Where restic stores its encrypted copies, and the password for them. */
@@ -103,6 +104,27 @@ function withAdvice(error: unknown, { target }: Repository): unknown {
 /** Removes the locks of ended programs of this machine, and all that were not renewed for 30 minutes. Throws `command-failed`. */
 export async function removeStaleLocks(repository: Repository, signal: AbortSignal): Promise<void> {
   await runRestic(repository, ['unlock', '--quiet'], signal);
+}
+
+const Lock = z.object({ hostname: z.string() });
+
+/**
+ * Removes the locks that programs on these hosts have taken. The target must be a folder. restic itself can only remove all
+ * locks. Throws `command-failed`.
+ */
+export async function removeLocksOf(
+  repository: Repository,
+  hosts: readonly string[],
+  signal: AbortSignal,
+): Promise<void> {
+  const listed = await runRestic(repository, ['list', 'locks', '--no-lock'], signal);
+  for (const id of listed.match(/^[0-9a-f]{64}$/gm) ?? []) {
+    // A running restic may have removed its lock meanwhile.
+    const text = await runRestic(repository, ['cat', 'lock', id, '--no-lock'], signal).catch(() => '');
+    const lock = Lock.safeParse(jsonOf(text));
+    if (lock.success && hosts.includes(lock.data.hostname))
+      await runLong(['rm', '-f', `${repository.target}/locks/${id}`], { signal });
+  }
 }
 
 /** Writes files of a copy below the folder `to`. The lock of a lost machine does not prevent it. Throws `command-failed`. */

@@ -1,4 +1,4 @@
-import { networkInterfaces } from 'node:os';
+import { hostname, networkInterfaces } from 'node:os';
 import type { DecisionSource } from '../../coordinator/store/source.ts';
 import { debianRelease } from '../../roles/model/debian-releases.ts';
 import { deviceDetails } from '../../roles/model/devices.ts';
@@ -104,6 +104,7 @@ export async function watchSelf(parts: WatchSelfParts): Promise<void> {
         'files-disk',
       );
       facts.setWatched('node', releaseDetails(await releaseInProgress(parts.probeInput.files)), 'release');
+      facts.setWatched('node', { host: hostname() }, 'host');
       facts.setLoad(await loadPerCore(parts.probeInput.files, facts.current().hardware.cores));
       facts.setVersions(await versions(parts.packages, facts));
     }),

@@ -1,8 +1,9 @@
 import type { BackupSettings } from '../../roles/model/backup.ts';
-import { backupMark } from '../../roles/model/backup.ts';
+import { backupMark, backupSettingsOf } from '../../roles/model/backup.ts';
 import { hasMark } from '../../roles/model/facts.ts';
-import { agentAnswers, type NodeView, type View } from '../../roles/model/view.ts';
+import { agentAnswers, carriesOrEnds, type NodeView, type View } from '../../roles/model/view.ts';
 import { votersOf } from '../../roles/node/standing.ts';
+import { usesVolume } from '../../roles/web/shared.ts';
 import type { Copy, CopyKind } from '../protocol/backups.ts';
 
 /** The hour of the night, in the machine's own time zone, when all data are copied. Updates restart machines later. */
@@ -34,6 +35,20 @@ export function hasBackupNode(view: View): boolean {
 /** Whether this node can make backups when it is healthy. */
 export function canBackUp(view: View): boolean {
   return votersOf(view).some(({ record, roles }) => record.id === view.self && rolesSuffice(roles));
+}
+
+/**
+ * The host names of the machines whose restic cannot reach the backups, because they are in the volume of the common files,
+ * and these machines have unmounted it. restic's locks name the host. A name that another node has too is left out.
+ */
+export function hostsWithoutBackups(view: View): readonly string[] {
+  const isInVolume = backupSettingsOf(view).target === null && usesVolume(view);
+  if (!isInVolume || view.confirmed !== true) return [];
+  const hostsOf = (nodes: readonly NodeView[]): readonly string[] =>
+    nodes.flatMap(({ facts }) => facts?.details?.node?.['host'] ?? []);
+  const hasLeft = (node: NodeView): boolean => agentAnswers(node) && !carriesOrEnds(node, 'web');
+  const others = hostsOf(view.nodes.filter((node) => !hasLeft(node)));
+  return hostsOf(view.nodes.filter(hasLeft)).filter((host) => !others.includes(host));
 }
 
 function rolesSuffice(roles: NodeView['roles']): boolean {

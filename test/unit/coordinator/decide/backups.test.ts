@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import {
   backupNode,
+  hostsWithoutBackups,
   isCopyDue,
   keptCopies,
   logsBetween,
@@ -10,6 +11,7 @@ import {
 } from '../../../../coordinator/decide/backups.ts';
 import type { Copy } from '../../../../coordinator/protocol/backups.ts';
 import { BackupSettings, backupMark } from '../../../../roles/model/backup.ts';
+import type { View } from '../../../../roles/model/view.ts';
 import { type NodeSketch, recordOf, viewOf } from '../../../support/sketches.ts';
 
 const able = { [backupMark.name]: backupMark.value };
@@ -64,6 +66,39 @@ describe('the node that makes the backups', () => {
   ])('is $what', ({ nodes, voters, is }) => {
     const members = voters.map((ordinal) => recordOf(ordinal).id);
     expect(backupNode({ ...viewOf(...nodes), voters: { members } })?.record.name).toBe(is);
+  });
+});
+
+describe('the hosts whose locks may be removed', () => {
+  const web: NodeSketch = { ordinal: 1, roles: ['db', 'web'], details: { node: { host: 'one' } } };
+  const left: NodeSketch = { ordinal: 2, roles: ['db'], details: { node: { host: 'two' } } };
+  const storage: NonNullable<View['storage']> = { driver: 'gluster', bricks: [recordOf(1).id] };
+  const hostsIn = (node: NodeSketch, more: Partial<View> = {}): readonly string[] =>
+    hostsWithoutBackups({ ...viewOf(web, node), confirmed: true, storage, ...more });
+
+  it('are those of nodes without the role web', () => {
+    expect(hostsIn(left)).toEqual(['two']);
+  });
+
+  it.each<[string, Partial<NodeSketch>]>([
+    ['still ends the role', { applied: { web: 'r1' } }],
+    ['is cut off', { verdict: 'unreachable' }],
+    ['has the host name of a web server', { details: { node: { host: 'one' } } }],
+    ['has an older version', { details: {} }],
+  ])('exclude a node that %s', (_what, more) => {
+    expect(hostsIn({ ...left, ...more })).toEqual([]);
+  });
+
+  it.each<[string, Partial<View>]>([
+    ['the backups are elsewhere', { settings: { backup: BackupSettings.parse({ target: '/mnt/backups' }) } }],
+    ['the files are on a file server, which stays mounted', { storage: { driver: 'external', bricks: [] } }],
+  ])('are none if %s', (_what, more) => {
+    expect(hostsIn(left, more)).toEqual([]);
+  });
+
+  it('are none while the decisions may be outdated', () => {
+    const { confirmed: _confirmed, ...view } = viewOf(web, left);
+    expect(hostsWithoutBackups({ ...view, storage })).toEqual([]);
   });
 });
 
