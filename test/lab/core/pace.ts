@@ -36,6 +36,16 @@ export const measurePace = async (): Promise<Pace> => {
   return { factor: latest, stolen: passed > 0 ? (after.stolen - before.stolen) / passed : 0 };
 };
 
+const RECENT_MS = 10_000;
+let recent: { readonly atMs: number; readonly pace: Promise<Pace> } | undefined;
+
+/** Like `measurePace`, but callers within ten seconds share one measurement. Thousands of waits may end at once. */
+export const recentPace = (): Promise<Pace> => {
+  const atMs = performance.now();
+  if (recent === undefined || atMs - recent.atMs > RECENT_MS) recent = { atMs, pace: measurePace() };
+  return recent.pace;
+};
+
 /** Scales a deadline in milliseconds by the last measurement: a slow host gets more time. */
 export const scaled = (deadlineMs: number): number => Math.round(deadlineMs * latest);
 

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 
-import { measurePace, scaled } from '../core/pace.ts';
+import { recentPace, scaled } from '../core/pace.ts';
 
 /** How long to wait for something, and how often to check it. */
 export interface WaitOptions {
@@ -40,7 +40,7 @@ export const eventually = async <T>(
     }
     const waitedMs = performance.now() - begun;
     // The host may have become slower since the last measurement.
-    if (waitedMs >= scaled(options.deadlineMs)) await measurePace();
+    if (waitedMs >= scaled(options.deadlineMs)) await recentPace();
     if (waitedMs >= scaled(options.deadlineMs)) {
       throw new Error(
         `Waited ${(waitedMs / 1000).toFixed(1)} s, but this did not happen: ${what}. ${describeResult(last).slice(0, MAX_RESULT_CHARACTERS)}`,
