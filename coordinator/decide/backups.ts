@@ -1,9 +1,9 @@
 import type { BackupSettings } from '../../roles/model/backup.ts';
 import { backupMark, backupSettingsOf } from '../../roles/model/backup.ts';
 import { hasMark } from '../../roles/model/facts.ts';
+import { usesVolume } from '../../roles/model/storage.ts';
 import { agentAnswers, carriesOrEnds, type NodeView, type View } from '../../roles/model/view.ts';
 import { votersOf } from '../../roles/node/standing.ts';
-import { usesVolume } from '../../roles/web/shared.ts';
 import type { Copy, CopyKind } from '../protocol/backups.ts';
 
 /** The hour of the night, in the machine's own time zone, when all data are copied. Updates restart machines later. */

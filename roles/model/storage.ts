@@ -59,6 +59,11 @@ export function groupOf(bricks: readonly NodeId[], id: NodeId): readonly NodeId[
   return bricks.slice(begin, begin + copies);
 }
 
+/** Whether the web nodes use the volume, mounted or not. */
+export function usesVolume({ storage }: { readonly storage?: StorageDecision }): boolean {
+  return storage?.driver === 'gluster' && storage.covered !== true;
+}
+
 /** The name of the only volume of a cluster. */
 export const volumeName = 'muster';
 

@@ -5,7 +5,7 @@ import { mountSeen } from '../model/mount.ts';
 import type { Observed, Question } from '../model/observed.ts';
 import { paths } from '../model/paths.ts';
 import type { FileSpec, Step } from '../model/step.ts';
-import { filesPath } from '../model/storage.ts';
+import { filesPath, usesVolume } from '../model/storage.ts';
 import { carriersOf, isReachable, type NodeView, selfOf, type View } from '../model/view.ts';
 import { sharedClient, sharedFiles } from './shared-client.ts';
 import { makePoint, secureMount, sharedCommand, showFolder } from './shared-commands.ts';
@@ -19,11 +19,6 @@ export const volumePackages = ['glusterfs-client'];
 export function sharedPackages(view: View): readonly string[] {
   const externals = [wantedExternal(view), nextOf(view)].filter((one) => one !== undefined);
   return [...(mountsNfs(view) ? nfsClientPackages : volumePackages), ...externals.flatMap(externalPackages)];
-}
-
-/** Whether this node uses the volume, mounted or not. */
-export function usesVolume({ storage }: View): boolean {
-  return storage?.driver === 'gluster' && storage.covered !== true;
 }
 
 /** The files of the mount. */
