@@ -72,7 +72,12 @@ describe('the node that makes the backups', () => {
 describe('the hosts whose locks may be removed', () => {
   const web: NodeSketch = { ordinal: 1, roles: ['db', 'web'], details: { node: { host: 'one' } } };
   const left: NodeSketch = { ordinal: 2, roles: ['db'], details: { node: { host: 'two' } } };
-  const storage: NonNullable<View['storage']> = { driver: 'gluster', bricks: [recordOf(1).id] };
+  const storage: NonNullable<View['storage']> = {
+    driver: 'gluster',
+    bricks: [recordOf(1).id],
+    since: '2026-01-01T00:00:00.000Z',
+    epoch: 1,
+  };
   const hostsIn = (node: NodeSketch, more: Partial<View> = {}): readonly string[] =>
     hostsWithoutBackups({ ...viewOf(web, node), confirmed: true, storage, ...more });
 
@@ -91,7 +96,10 @@ describe('the hosts whose locks may be removed', () => {
 
   it.each<[string, Partial<View>]>([
     ['the backups are elsewhere', { settings: { backup: BackupSettings.parse({ target: '/mnt/backups' }) } }],
-    ['the files are on a file server, which stays mounted', { storage: { driver: 'external', bricks: [] } }],
+    [
+      'the files are on a file server, which stays mounted',
+      { storage: { ...storage, driver: 'external', bricks: [] } },
+    ],
   ])('are none if %s', (_what, more) => {
     expect(hostsIn(left, more)).toEqual([]);
   });
