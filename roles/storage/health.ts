@@ -126,6 +126,7 @@ export function details(input: RoleInput<StorageSettings>): Details {
           backlog: backlogSeen(observed),
           ...(backlogSeen(observed) === 'some' ? { missing: aboutMissing(observed) } : {}),
         }),
+    ...(hasUnfinishedChange(observed) ? { change: 'unfinished' } : {}),
     ...(volume !== 'absent' && mayBeMounted(input, volume) ? { volume: 'started' } : {}),
     ...(observed.files[markFile.path] === undefined ? {} : { adopted: 'yes' }),
   };

@@ -108,9 +108,11 @@ export function wants(view: View, sentMark: string): Wants {
       kept: keptMounts,
     },
   };
+  // An unfinished change is in no file, so answers are reused only while no change is due.
+  const kept = settled(view) ? { kept: keptVolume } : {};
   const volume = {
     access: program(shortTimeoutMs, 'stat', '--format=%a', paths.storage),
-    volume: { ...program(glusterTimeoutMs, 'gluster', 'volume', 'info', volumeName), kept: keptVolume },
+    volume: { ...program(glusterTimeoutMs, 'gluster', 'volume', 'info', volumeName), ...kept },
     overdue: {
       ...program(shortTimeoutMs, 'find', changeMark.folder, ...oldChangeMark),
       kept: { ...keptVolume, file: changeMarkPath },
@@ -131,8 +133,7 @@ export function wants(view: View, sentMark: string): Wants {
     ),
     adopting: { kind: 'mount', path: adoptPath } as const,
   };
-  const list = program(glusterTimeoutMs, 'gluster', 'pool', 'list');
-  const pool = { pool: settled(view) ? { ...list, kept: keptVolume } : list };
+  const pool = { pool: { ...program(glusterTimeoutMs, 'gluster', 'pool', 'list'), ...kept } };
   return {
     packages: [...packages, ...(servesNfs(view) ? nfsPackages : [])],
     files: [...(gluster ? filesOf(view) : []), ...nfsFiles(view)]

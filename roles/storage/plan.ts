@@ -38,6 +38,7 @@ import { poolSteps } from './pool.ts';
 import { glusterd } from './service.ts';
 import type { StorageSettings } from './settings.ts';
 import { dropNfsOption, dropSentVolume, sendVolume, takeVolume } from './two-versions.ts';
+import { awaitsOthers, overrule } from './unfinished-change.ts';
 import { rowOf } from './volume.ts';
 import { areComplete, volumeSteps } from './volume-steps.ts';
 
@@ -61,6 +62,13 @@ export function plan({ view, observed }: RoleInput<StorageSettings>): readonly S
     ...endSilentBrick(view, decision, observed),
   ];
   if (hasUnfinishedChange(observed)) return [...daemon, ...unfinishedChange(view, observed)];
+  const raise = overrule(view, decision, observed);
+  if (raise.length > 0)
+    return [
+      ...daemon,
+      ...raise,
+      restartGlusterd(view, 'the other nodes must take its description of the volume'),
+    ];
   const steps = [
     ...daemon,
     ...abandonedCopy(view, decision, observed),
@@ -92,7 +100,7 @@ function healByName(view: View, observed: Observed): Step[] {
   if (!managesVolume(view) || volume === 'unknown' || volume === 'absent') return [];
   const { bricks, options } = volume;
   const isOn = options['cluster.granular-entry-heal'] !== undefined;
-  const isPossible = bricks.length >= copies && areComplete(view, bricks);
+  const isPossible = bricks.length >= copies && areComplete(view, bricks) && !awaitsOthers(view);
   return isOn || !isPossible ? [] : [commands.healByName()];
 }
 
@@ -165,7 +173,7 @@ function keepBrick(view: View, observed: Observed): Step[] {
   const isSearched = runs && observed.files[searchedPath] !== undefined;
   return [
     ...(isSearched || volume.bricks.length === 1 ? [] : commands.removeUnfinished()),
-    ...(runs ? [] : [commands.start('the brick on this node does not run')]),
+    ...(runs || awaitsOthers(view) ? [] : [commands.start('the brick on this node does not run')]),
   ];
 }
 
@@ -213,7 +221,7 @@ function wholeVolume(view: View, decision: StorageView, observed: Observed): Ste
   const changes = [...sendVolume(view, observed), ...volumeSteps(view, decision, observed)];
   return [
     ...poolSteps(view, observed).flatMap((step) => inTask(step.does, [step])),
-    ...inTask('change the volume', changes),
+    ...(awaitsOthers(view) ? [] : inTask('change the volume', changes)),
   ];
 }
 

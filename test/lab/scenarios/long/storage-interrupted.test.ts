@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { filesPath } from '../../../../roles/model/storage.ts';
+import { filesPath, volumeName } from '../../../../roles/model/storage.ts';
 import { glusterdFolder, writtenPath } from '../../../../roles/storage/observed.ts';
 import { writtenBricks } from '../../../../roles/storage/volume.ts';
 import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
@@ -21,39 +21,57 @@ const hookPath = `${glusterdFolder}/hooks/1/add-brick/pre/S00hold.sh`;
 const heldPath = '/run/change-held';
 const hook = `#!/bin/sh\ntouch ${heldPath}\nwhile [ -e ${hookPath} ]; do sleep 0.1; done\n`;
 
-test('the first machine loses power while one copy of the files becomes three, and the cluster heals', async () => {
-  await using lab = await openLab({ machines: 3 });
-  const [b1, b2, b3] = [lab.machine('b1'), lab.machine('b2'), lab.machine('b3')];
-  await withOneCopy(lab);
+test.for([
+  { and: 'the cluster heals', byHand: false },
+  { and: 'an operator starts the volume', byHand: true },
+])(
+  'the first machine loses power while one copy of the files becomes three, and $and',
+  async ({ byHand }) => {
+    await using lab = await openLab({ machines: 3 });
+    const [b1, b2, b3] = [lab.machine('b1'), lab.machine('b2'), lab.machine('b3')];
+    await withOneCopy(lab);
 
-  for (const machine of [b2, b3]) {
-    await machine.writeFile(hookPath, hook);
-    await machine.exec(['chmod', '0755', hookPath]);
-  }
-  await muster(b1, 'settings', 'set', '--yes', 'storage.nodes=3');
-  for (const machine of [b2, b3]) {
-    await eventually(`${machine.name} has begun the change`, () => machine.exec(['test', '-e', heldPath]), {
-      deadlineMs: settleMs,
-    });
-  }
-  await b1.kill();
-  for (const machine of [b2, b3]) {
-    await machine.exec(['rm', hookPath]);
-    expect(writtenBricks(await machine.readFile(writtenPath))).toHaveLength(1);
-  }
+    for (const machine of [b2, b3]) {
+      await machine.writeFile(hookPath, hook);
+      await machine.exec(['chmod', '0755', hookPath]);
+    }
+    await muster(b1, 'settings', 'set', '--yes', 'storage.nodes=3');
+    for (const machine of [b2, b3]) {
+      await eventually(`${machine.name} has begun the change`, () => machine.exec(['test', '-e', heldPath]), {
+        deadlineMs: settleMs,
+      });
+    }
+    await b1.kill();
+    for (const machine of [b2, b3]) {
+      await machine.exec(['rm', hookPath]);
+      expect(writtenBricks(await machine.readFile(writtenPath))).toHaveLength(1);
+    }
 
-  // As if GlusterFS had copied a file that was changed afterwards. Either machine can be the second.
-  for (const machine of [b2, b3]) await machine.writeFile(`${filesPath}/uploads/hostname`, 'out of date');
-  await b1.start();
-  await waitForCopies(b1, settleMs);
-  await waitForStatus(lab.machines, allHealthy(3), settleMs);
-  for (const machine of lab.machines) {
-    expect(await machine.readFile(`${filesPath}/uploads/hostname`)).toContain(b1.name);
-  }
-  for (const machine of [b2, b3]) {
-    expect((await machine.exec(['grep', '-rl', 'out of date', '/srv/muster'])).stdout).toContain('/former-');
-  }
-});
+    // As if GlusterFS had copied a file that was changed afterwards. Either machine can be the second.
+    for (const machine of [b2, b3]) await machine.writeFile(`${filesPath}/uploads/hostname`, 'out of date');
+    await b1.start();
+    if (byHand) {
+      await waitForPeers(b1, 2);
+      await eventually(
+        'the volume starts',
+        () => b1.exec(['gluster', 'volume', 'start', volumeName, 'force']),
+        {
+          deadlineMs: settleMs,
+        },
+      );
+    }
+    await waitForCopies(b1, settleMs);
+    await waitForStatus(lab.machines, allHealthy(3), settleMs);
+    for (const machine of lab.machines) {
+      expect(await machine.readFile(`${filesPath}/uploads/hostname`)).toContain(b1.name);
+    }
+    for (const machine of [b2, b3]) {
+      expect((await machine.exec(['grep', '-rl', 'out of date', '/srv/muster'])).stdout).toContain(
+        '/former-',
+      );
+    }
+  },
+);
 
 test('empty copies accept no write without the first one, and a lost one is replaced', async () => {
   await using lab = await openLab({ machines: 4 });
@@ -134,14 +152,22 @@ test.for([
   expect(await b3.readFile(`${uploads}/new`)).toContain(b4.name);
 });
 
+/** Waits until glusterd is connected to this many other servers. */
+async function waitForPeers(machine: LabMachine, count: number): Promise<void> {
+  await eventually(
+    `${machine.name} is connected to ${String(count)} servers`,
+    async () => {
+      const { stdout } = await machine.exec(['gluster', 'peer', 'status']);
+      return stdout.split('Peer in Cluster (Connected)').length > count;
+    },
+    { deadlineMs: settleMs },
+  );
+}
+
 /** Lets the leader decide on three copies, while GlusterFS on b1 reaches no other server. Returns what ends this. */
 async function decideCopies(b1: LabMachine): Promise<() => Promise<unknown>> {
   await muster(b1, 'settings', 'set', '--yes', 'storage.nodes=2');
-  await eventually(
-    'a second server has joined the pool',
-    async () => (await b1.exec(['gluster', 'peer', 'status'])).stdout.includes('Peer in Cluster'),
-    { deadlineMs: settleMs },
-  );
+  await waitForPeers(b1, 1);
   const allowPool = await refuse(b1, 'output', glusterdPort);
   await muster(b1, 'settings', 'set', '--yes', 'storage.nodes=3');
   const chosen = 'the volume does not include this node yet';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Observed } from '../../../../roles/model/observed.ts';
 import { details, health } from '../../../../roles/storage/health.ts';
-import { changeMarkPath } from '../../../../roles/storage/observed.ts';
+import { changeMarkPath, writtenPath } from '../../../../roles/storage/observed.ts';
 import { rowOf } from '../../../../roles/storage/volume.ts';
 import {
   b1,
@@ -47,6 +47,7 @@ it.each([
   expect(plan(view, observed).map(({ id }) => id)).toEqual(steps);
   expect(health({ view, settings, observed }).state).toBe(inFile === three ? 'ready' : 'starting');
   expect(details({ view, settings, observed })['row']).toBe(rowOf(inFile));
+  expect(details({ view, settings, observed })['change']).toBe(inFile === three ? undefined : 'unfinished');
 });
 
 const before = { glusterd: 'runs', epoch: '9', row: rowOf([b1]) };
@@ -73,4 +74,38 @@ it.each([
 ])('the keeper adds only a folder without files: $part', ({ part, steps }) => {
   const view = seenBy(1, volumeOn(1, 2, 3), [node(1, before), node(2, before), node(3, { ...before, part })]);
   expect(plan(view, marked(running(view, { volume: info([b1]) }))).map(({ id }) => id)).toEqual(steps);
+});
+
+const unfinished = node(3, { ...before, change: 'unfinished' });
+const { facts: _facts, ...unheard } = node(3, before);
+
+it.each([
+  { when: 'has no unfinished change', third: node(3, before), steps: ['copy-added', 'volume-started'] },
+  { when: 'has an unfinished change', third: unfinished, steps: [] },
+  { when: 'has not reported yet', third: unheard, steps: [] },
+  {
+    when: 'had one, and is dead',
+    third: { ...unfinished, verdict: 'dead' as const },
+    steps: ['copy-added', 'volume-started'],
+  },
+])('the commands of a keeper without its brick, if another node $when', ({ third, steps }) => {
+  const view = seenBy(1, volumeOn(1, 2, 3), [node(1, before), node(2, before), third]);
+  const observed = marked(running(view, { volume: info([b1]), brick: output('', 1) }));
+  expect(plan(view, observed).map(({ id }) => id)).toEqual(steps);
+});
+
+it.each([
+  { what: 'a second copy with the same version', row: [b1, b2], version: '3', raises: true },
+  { what: 'a second copy with a later version', row: [b1, b2], version: '4', raises: false },
+  { what: 'the same description', row: [b1], version: '3', raises: false },
+  { what: 'a second copy, and this node has none', self: 3, row: [b1, b2], version: '3', raises: false },
+])('another node has saved $what', ({ self = 1, row, version, raises }) => {
+  const second = node(2, { ...before, row: rowOf(row), version });
+  const view = seenBy(self, volumeOn(1, 2, 3), [node(1, before), second, node(3, before)]);
+  const seen = written(marked(running(view, { volume: info([b1]) })), b1);
+  const steps = plan(view, {
+    ...seen,
+    texts: { [writtenPath]: `${seen.texts[writtenPath] ?? ''}version=3\n` },
+  });
+  expect(steps.map(({ id }) => id).join() === `version-raised,${restart}`).toBe(raises);
 });
