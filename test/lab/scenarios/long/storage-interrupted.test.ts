@@ -65,7 +65,8 @@ test.for([
     for (const machine of lab.machines) {
       expect(await machine.readFile(`${filesPath}/uploads/hostname`)).toContain(b1.name);
     }
-    for (const machine of [b2, b3]) {
+    // The operator's command starts the second brick for a moment, and GlusterFS may then overwrite its file.
+    for (const machine of byHand ? [] : [b2, b3]) {
       expect((await machine.exec(['grep', '-rl', 'out of date', '/srv/muster'])).stdout).toContain(
         '/former-',
       );
