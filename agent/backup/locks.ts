@@ -46,8 +46,8 @@ export async function removeOwnLocks(
 }
 
 /**
- * Removes the locks that nobody uses: those of a killed agent on this machine, and those of nodes that have unmounted the
- * common files with the backups. Such a node cannot remove its own. Throws `command-failed`.
+ * Removes unused locks. A killed agent on this machine may have left one. Another node leaves its lock if it unmounts the
+ * common files while restic runs. Throws `command-failed`.
  */
 export async function removeUnusedLocks(
   repository: Repository,

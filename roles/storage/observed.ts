@@ -38,7 +38,7 @@ export const sentPath = `${glusterdFolder}/${sentName}`;
 
 /**
  * The `gluster` program starts a Python process each time. This takes a quarter of a second of one core in total. Its
- * answer about the volume changes only with glusterd's own file. So the answer is reused until the file changes, but
+ * answer about a settled volume changes only with glusterd's own file. So the answer is reused until the file changes, but
  * for one minute at most.
  */
 const keptVolume: Kept = { file: writtenPath, forMs: 60_000 };

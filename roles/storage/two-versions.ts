@@ -8,7 +8,7 @@ import { volumeName } from '../model/storage.ts';
 import { carriersOf, type NodeView, selfOf, type View } from '../model/view.ts';
 import { command, gluster, shortTimeoutMs } from './commands.ts';
 import { glusterdFolder, ownVolume, sentName, sentPath, writtenPath } from './observed.ts';
-import { poolSeen, versionIn } from './volume.ts';
+import { poolSeen, raiseVersion, versionIn } from './volume.ts';
 
 /**
  * Lets GlusterFS 10 (Debian 12) and 11 (Debian 13) share a volume. Two faults of 11.1 prevent this otherwise:
@@ -39,7 +39,7 @@ export function hasNfsOption({ texts }: Observed): boolean {
  */
 export function dropNfsOption(observed: Observed): CommandStep[] {
   if (!hasNfsOption(observed)) return [];
-  const next = `s/^version=.*/version=${String(versionIn(observed.texts[writtenPath]) + 1)}/`;
+  const next = raiseVersion(versionIn(observed.texts[writtenPath]));
   const edit = ['--in-place', '--expression', `/^${nfsOption}=/d`, '--expression', next, writtenPath];
   const why = 'GlusterFS 11 of Debian 13 would reject a volume with it';
   return [

@@ -4,7 +4,7 @@ import { copies, type StorageView } from '../model/storage.ts';
 import { agentAnswers, carriersOf, type View } from '../model/view.ts';
 import { command, shortTimeoutMs } from './commands.ts';
 import { savedBricks, writtenPath } from './observed.ts';
-import { rowOf, versionIn } from './volume.ts';
+import { raiseVersion, rowOf, versionIn } from './volume.ts';
 
 /**
  * After an interrupted change, the other servers keep the new bricks in memory. Any later command for the volume writes them to
@@ -36,7 +36,7 @@ export function overrule(view: View, { bricks }: StorageView, observed: Observed
     return verdict === 'alive' && said?.['version'] === String(version) && said['row'] === longer;
   });
   if (other === undefined) return [];
-  const edit = ['--in-place', `s/^version=.*/version=${String(version + 1)}/`, writtenPath];
+  const edit = ['--in-place', raiseVersion(version), writtenPath];
   const why = `${other.record.name} has saved an interrupted change`;
   return [command('version-raised', 'raise the version of the volume', why, shortTimeoutMs, 'sed', ...edit)];
 }

@@ -47,6 +47,11 @@ export function versionIn(text: string | undefined): number {
   return Number(/^version=(\d+)$/m.exec(text ?? '')?.[1] ?? 0);
 }
 
+/** The expression of `sed` that gives a description with this version the next one. */
+export function raiseVersion(version: number): string {
+  return `s/^version=.*/version=${String(version + 1)}/`;
+}
+
 /** The name of a list of bricks in `facts.details`. It is short, and equal lists have equal names. */
 export function rowOf(bricks: readonly NodeId[]): string {
   return bricks.length === 0 ? '' : fingerprint(bricks);
