@@ -96,9 +96,11 @@ describe('a site that grows from one machine to five', () => {
     root = await authority.root();
     await using browser = await openBrowser({ hosts: { [sampleHost]: vip }, authorities: [root] });
     const page = await browser.page();
-    await eventually('the browser accepts the certificate', () => page.goto(`https://${sampleHost}/`), {
+    // An attempt can fail after the server has answered. This page counts no visit.
+    await eventually('the browser accepts the certificate', () => page.goto(`https://${sampleHost}/up`), {
       deadlineMs: certificateMs,
     });
+    await page.goto(`https://${sampleHost}/`);
     expect(await page.title()).toBe('Guest book');
     const kept = await page.evaluate(async () => {
       const post = (path: string): Promise<number> =>
