@@ -58,11 +58,11 @@ export function webBackend(slots: readonly Slot[], suffix = ''): string[] {
     `backend web${suffix}`,
     '  balance leastconn',
     ...sessionRules,
-    canaryServer,
     // 502: Apache could not connect to PHP. A 503 is not repeated: a page sent it, or PHP died on the page. The
     // result would be the same again.
     '  retry-on conn-failure empty-response 502',
     ...(suffix === '' ? [closeAfterChecks, ...webChecks] : []),
+    canaryServer,
     gradualReturn,
     noTunnel,
     ...compression,
@@ -97,8 +97,8 @@ export function onceBackend(slots: readonly Slot[], suffix = ''): string[] {
     `backend once${suffix}`,
     '  balance leastconn',
     ...sessionRules,
-    canaryServer,
     ...bodyRules,
+    canaryServer,
     '  retry-on conn-failure',
     '  http-reuse never',
     '  option http-server-close',

@@ -30,7 +30,10 @@ export const canaryRules = [
   `  http-after-response add-header Set-Cookie "${cookie}=%[var(txn.drawn)]; Path=/; Max-Age=86400; HttpOnly; SameSite=Lax" if { var(txn.drawn) -m found }`,
 ];
 
-/** For the backends of web servers. While the node is down, the others answer with the former release. */
+/**
+ * For the backends of web servers. While the node is down, the others answer with the former release. It must follow the
+ * `http-request` rules, or HAProxy 3.0 warns at each reload.
+ */
 export const canaryServer = `  use-server slot%[var(txn.slot)] if ${isChosen}`;
 
 function mapOf(view: View): RuleMap {

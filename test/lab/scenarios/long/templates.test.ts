@@ -199,6 +199,12 @@ describe('texts with hostile values, read by the real programs', () => {
     expect(failures).toBe('');
   });
 
+  test('HAProxy prints no warning about its files', async () => {
+    const configs = files.filter(({ check }) => check?.[0] === '/usr/sbin/haproxy');
+    const said = await run(...configs.map(({ path }) => `haproxy -c -f ${word(path)} 2>&1`));
+    expect(said).not.toContain('WARNING');
+  });
+
   test('the resolver finds each node in the hosts file', async () => {
     const { nodes } = viewFrom(sampleInputs);
     const found = await run(...nodes.map(({ record }) => `getent hosts ${record.id}.muster | cut -d' ' -f1`));
