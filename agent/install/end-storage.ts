@@ -1,9 +1,15 @@
 import { paths } from '../../roles/model/paths.ts';
 import type { Commands, Files } from '../../roles/model/ports.ts';
-import { adoptPath } from '../../roles/storage/observed.ts';
+import { disabledPath } from '../../roles/storage/geo-replication.ts';
+import { adoptPath, gsyncdPaths } from '../../roles/storage/observed.ts';
 import { glusterd } from '../../roles/storage/service.ts';
 import { hiddenMounts } from '../../roles/web/shared-commands.ts';
 import { parseMountPoints } from '../host/mounts.ts';
+
+interface Parts {
+  readonly files: Files;
+  readonly commands: Commands;
+}
 
 /** Whether muster uses this mount point. Several mounts can lie on top of each other at one path. */
 const isOurs = (point: string): boolean =>
@@ -15,14 +21,21 @@ const isOurs = (point: string): boolean =>
  * - The brick processes of GlusterFS, if muster ran it. They continue without its daemon, so that an upgrade of the
  *   daemon does not interrupt access to files.
  */
-export async function endStorage(
-  { files, commands }: { readonly files: Files; readonly commands: Commands },
-  stopped: readonly string[],
-): Promise<void> {
+export async function endStorage({ files, commands }: Parts, stopped: readonly string[]): Promise<void> {
   const mounted = parseMountPoints((await files.read('/proc/self/mountinfo')) ?? '');
   for (const point of mounted.filter(isOurs).toReversed()) {
     await commands.run(['umount', '--lazy', point]);
   }
   if (!stopped.includes(glusterd.unit)) return;
   for (const program of ['glusterfsd', 'glusterfs']) await commands.run(['pkill', '--exact', program]);
+}
+
+/** Undoes `disableGeoReplication`, also on a node that no longer has the role storage. Throws if dpkg-divert fails. */
+export async function enableGeoReplication({ files, commands }: Parts): Promise<void> {
+  for (const path of gsyncdPaths) {
+    if ((await files.inspect(disabledPath(path))) === undefined) continue;
+    const undo = ['dpkg-divert', '--local', '--rename', '--remove', path] as const;
+    const { exitCode, stderr } = await commands.run(undo);
+    if (exitCode !== 0) throw new Error(`the new name of ${path}: ${stderr.trim()}`);
+  }
 }

@@ -5,7 +5,7 @@ import { restoredSocket, restoreFolder } from '../host/restored-server.ts';
 import type { NodeConfig } from '../identity/node-files.ts';
 import { attempt, type Left } from './attempt.ts';
 import { keepBackup } from './backup.ts';
-import { endStorage } from './end-storage.ts';
+import { enableGeoReplication, endStorage } from './end-storage.ts';
 import { pruneEmpty, removeLeftoverFiles } from './leftover-files.ts';
 import { removeLeftoverUsers } from './leftover-users.ts';
 import type { LocalParts } from './parts.ts';
@@ -31,6 +31,7 @@ export async function carryOut(
   await steps.run('services', async () => {
     const stopped = await stopServices(parts, plan, left);
     await endStorage(parts, plan.stop);
+    await attempt(left, () => enableGeoReplication(parts));
     await attempt(left, () => endRestored(parts));
     return stopped;
   });

@@ -36,10 +36,12 @@ const oldChangeMark = ['-maxdepth', '1', '-name', changeMark.name, '-mmin', `+${
 export const sentName = 'muster-volume.tar';
 export const sentPath = `${glusterdFolder}/${sentName}`;
 
+/** The program for geo-replication, on each architecture. */
+export const gsyncdPaths = ['x86_64', 'aarch64'].map((one) => `/usr/lib/${one}-linux-gnu/glusterfs/gsyncd`);
+
 /**
- * The `gluster` program starts a Python process each time. This takes a quarter of a second of one core in total. Its
- * answer about a settled volume changes only with glusterd's own file. So the answer is reused until the file changes, but
- * for one minute at most.
+ * The answer of `gluster` about a settled volume changes only with glusterd's own file. So the answer is reused until the file
+ * changes, but for one minute at most.
  */
 const keptVolume: Kept = { file: writtenPath, forMs: 60_000 };
 
@@ -138,7 +140,7 @@ export function wants(view: View, sentMark: string): Wants {
     packages: [...packages, ...(servesNfs(view) ? nfsPackages : [])],
     files: [...(gluster ? filesOf(view) : []), ...nfsFiles(view)]
       .map(({ path }) => path)
-      .concat(gluster ? [searchedPath, changeMarkPath, sentMark] : []),
+      .concat(gluster ? [searchedPath, changeMarkPath, sentMark, ...gsyncdPaths] : []),
     texts: gluster ? [writtenPath, sentPath] : [],
     services: servicesOf(view),
     questions: { ...common, ...(gluster ? volume : {}), ...(gluster && managesVolume(view) ? pool : {}) },

@@ -16,6 +16,7 @@ import { selfOf, type View } from '../model/view.ts';
 import type { RoleInput } from '../role.ts';
 import * as commands from './commands.ts';
 import { configOf, markFile } from './files.ts';
+import { disableGeoReplication } from './geo-replication.ts';
 import { endNfs, nfsServer, planNfs, usedByNfs } from './nfs.ts';
 import {
   brickSeen,
@@ -81,7 +82,10 @@ export function plan({ view, observed }: RoleInput<StorageSettings>): readonly S
     ...adoption(view, decision, observed),
     ...endNfs(view, observed),
   ];
-  return steps.length === 0 ? healByName(view, observed) : steps;
+  if (steps.length > 0) return steps;
+  // A glusterd that is still starting would fail if gsyncd disappeared.
+  const hasStarted = ownVolume(observed) !== 'unknown';
+  return [...healByName(view, observed), ...(hasStarted ? disableGeoReplication(observed) : [])];
 }
 
 /** After a move to an external file system. The files stay on the disk. */
