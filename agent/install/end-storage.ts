@@ -1,15 +1,12 @@
 import { paths } from '../../roles/model/paths.ts';
-import type { Commands, Files } from '../../roles/model/ports.ts';
 import { disabledPath } from '../../roles/storage/geo-replication.ts';
 import { adoptPath, gsyncdPaths } from '../../roles/storage/observed.ts';
 import { glusterd } from '../../roles/storage/service.ts';
 import { hiddenMounts } from '../../roles/web/shared-commands.ts';
 import { parseMountPoints } from '../host/mounts.ts';
+import type { LocalParts } from './parts.ts';
 
-interface Parts {
-  readonly files: Files;
-  readonly commands: Commands;
-}
+type Parts = Pick<LocalParts, 'files' | 'commands'>;
 
 /** Whether muster uses this mount point. Several mounts can lie on top of each other at one path. */
 const isOurs = (point: string): boolean =>
