@@ -3,6 +3,7 @@ import { disabledPath } from '../../roles/storage/geo-replication.ts';
 import { adoptPath, gsyncdPaths } from '../../roles/storage/observed.ts';
 import { glusterd } from '../../roles/storage/service.ts';
 import { hiddenMounts } from '../../roles/web/shared-commands.ts';
+import { runOrThrow } from '../host/commands.ts';
 import { parseMountPoints } from '../host/mounts.ts';
 import type { LocalParts } from './parts.ts';
 
@@ -27,12 +28,10 @@ export async function endStorage({ files, commands }: Parts, stopped: readonly s
   for (const program of ['glusterfsd', 'glusterfs']) await commands.run(['pkill', '--exact', program]);
 }
 
-/** Undoes `disableGeoReplication`, also on a node that no longer has the role storage. Throws if dpkg-divert fails. */
+/** Undoes `disableGeoReplication`, also on a node that no longer has the role storage. Throws `command-failed`. */
 export async function enableGeoReplication({ files, commands }: Parts): Promise<void> {
   for (const path of gsyncdPaths) {
     if ((await files.inspect(disabledPath(path))) === undefined) continue;
-    const undo = ['dpkg-divert', '--local', '--rename', '--remove', path] as const;
-    const { exitCode, stderr } = await commands.run(undo);
-    if (exitCode !== 0) throw new Error(`the new name of ${path}: ${stderr.trim()}`);
+    await runOrThrow(commands, ['dpkg-divert', '--local', '--rename', '--remove', path]);
   }
 }
