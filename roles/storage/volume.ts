@@ -89,8 +89,13 @@ export function poolSeen(answer: Answer | undefined): {
 /**
  * The options of the volume.
  *
- * The clients of a dead server wait once for `ping-timeout`, which is 42 s by default. With three copies, a write
- * needs two of them (`quorum-type`). Clients drop the cached content of a file when another client
+ * A machine without power closes no connection. Clients give up its brick after 5 s (`client.tcp-user-timeout`). The other bricks
+ * give up its client after 7 s, and release its locks (`server.*`). Every write takes locks, and other writers wait for them.
+ * The client comes first, so that a node that is only cut off knows of the loss before another node gets its locks. The kernel
+ * answers for a busy process, so load alone ends no connection. A brick that hangs is given up after one to two `ping-timeout`s.
+ * All these waits take about 42 s by default.
+ *
+ * With three copies, a write needs two of them (`quorum-type`). Clients drop the cached content of a file when another client
  * changes it (`cache-invalidation`). The search for changes that a copy has missed runs
  * every minute, not every ten. When files move to new space, applications come first (`rebal-throttle`).
  *
@@ -103,6 +108,10 @@ export function poolSeen(answer: Answer | undefined): {
  */
 export const volumeOptions = {
   'network.ping-timeout': '5',
+  'client.tcp-user-timeout': '5',
+  'server.tcp-user-timeout': '7',
+  'server.keepalive-time': '1',
+  'server.keepalive-interval': '1',
   'cluster.quorum-type': 'auto',
   'cluster.heal-timeout': '60',
   'cluster.rebal-throttle': 'lazy',
