@@ -86,10 +86,13 @@ test('while the web servers are too busy for their health checks, most visitors 
 test('the primary loses power and returns during a peak: orders continue, and none is lost', async () => {
   const lost = lab.machine((await primaryOn(b1)) ?? '');
   const ledger = startLedger({ address: vip, host: sampleHost, entriesPerSecond: 2, uploadsPerSecond: 1 });
-  const visitors = startCrowd();
-  await visitors.untilServed(1_500);
+  const early = startCrowd();
+  await early.untilServed(1_500);
 
   await lost.kill();
+  // If the machine held the shared address, its visitors wait until their timeout. New ones keep up the peak during the failover.
+  const left = early.stop();
+  const visitors = startCrowd();
   await visitors.untilServed(2_000);
   const before = ledger.acknowledged('entry').length;
   await eventually('orders are acknowledged', async () => ledger.acknowledged('entry').length > before, {
@@ -99,7 +102,7 @@ test('the primary loses power and returns during a peak: orders continue, and no
   await waitForCopies(lost, settleMs);
   await visitors.untilServed(2_000);
 
-  const [written] = await Promise.all([ledger.stop(), visitors.stop()]);
+  const [written] = await Promise.all([ledger.stop(), visitors.stop(), left]);
   process.stderr.write(`      ${JSON.stringify(written)}\n`);
   await waitForStatus(lab.machines, allHealthy(3), settleMs);
   expect(await ledger.lost()).toEqual([]);
