@@ -21,7 +21,8 @@ async function main(): Promise<void> {
     bundle(root, { muster: 'agent/main.ts', 'lib/ask-system': 'agent/host/hardware/ask-system.ts' }, fresh),
     bundlePage(root, join(fresh, 'page')),
     copyNode(),
-    copyFolder('docs', 'docs', (name) => /\.(md|yml)$/.test(name)),
+    // The benchmarks name the build that they measured. As a part of it, each new figure would change this name.
+    copyFolder('docs', 'docs', (name) => /\.(md|yml)$/.test(name) && name !== 'benchmarks.md'),
     copyFolder('scripts/completion', 'completion', () => true),
     copyProgram('install.sh', 'install.sh'),
   ]);
