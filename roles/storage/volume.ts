@@ -92,8 +92,8 @@ export function poolSeen(answer: Answer | undefined): {
  * A machine without power closes no connection. Clients give up its brick after 5 s (`client.tcp-user-timeout`). The other bricks
  * give up its client after 7 s, and release its locks (`server.*`). Every write takes locks, and other writers wait for them.
  * The client comes first, so that a node that is only cut off knows of the loss before another node gets its locks. The kernel
- * answers for a busy process, so load alone ends no connection. A brick that hangs is given up after one to two `ping-timeout`s.
- * All these waits take about 42 s by default.
+ * answers for a busy process. Such a process loses its connection only if it leaves its socket full for all this time (tcp(7),
+ * `TCP_USER_TIMEOUT`). A brick that hangs is given up after one to two `ping-timeout`s. All these waits take about 42 s by default.
  *
  * With three copies, a write needs two of them (`quorum-type`). Clients drop the cached content of a file when another client
  * changes it (`cache-invalidation`). The search for changes that a copy has missed runs
