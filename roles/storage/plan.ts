@@ -54,10 +54,13 @@ export function plan({ view, observed }: RoleInput<StorageSettings>): readonly S
     return [...folder(observed), ...planNfs(view, observed), ...installAhead(view, observed)];
   if (knowsLostVolume(view, observed))
     return [commands.forgetVolume(), reloadVolume(view, 'it must forget the former volume')];
+  // The next cycle sees the gsyncd that the packages bring, before it starts glusterd.
+  const install = ensurePackages(observed, packages, 'GlusterFS');
+  if (install.length > 0) return install;
   const files = configOf(view);
   const daemon = [
-    ...ensurePackages(observed, packages, 'GlusterFS'),
     ...ensureFiles(observed, files),
+    ...(awaitsFirstStart(observed) ? disableGeoReplication(observed) : []),
     ...ensureService(observed, glusterd, files, 'restart'),
     // Before all commands that would wait for the disk.
     ...endSilentBrick(view, decision, observed),
@@ -86,6 +89,12 @@ export function plan({ view, observed }: RoleInput<StorageSettings>): readonly S
   // A glusterd that is still starting would fail if gsyncd disappeared.
   const hasStarted = ownVolume(observed) !== 'unknown';
   return [...healByName(view, observed), ...(hasStarted ? disableGeoReplication(observed) : [])];
+}
+
+/** Whether glusterd is stopped, and muster has not started it yet. */
+function awaitsFirstStart({ services, loaded }: Observed): boolean {
+  const isStopped = (services[glusterd.unit]?.active ?? 'inactive') === 'inactive';
+  return isStopped && loaded[glusterd.unit] === undefined;
 }
 
 /** After a move to an external file system. The files stay on the disk. */

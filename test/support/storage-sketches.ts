@@ -78,7 +78,8 @@ export const health = (view: View, observed: Observed): Health =>
 
 /** glusterd is running and gives these answers. */
 export function running(view: View, answers: Readonly<Record<string, Answer>>): Observed {
-  const set = applySteps(nothingObserved, plan(view, nothingObserved));
+  const installed = applySteps(nothingObserved, plan(view, nothingObserved));
+  const set = applySteps(installed, plan(view, installed));
   return {
     ...set,
     files: { ...set.files, [searchedPath]: { sha256: '', mode: 0o644, owner: 'root:root' } },

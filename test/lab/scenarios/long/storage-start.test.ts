@@ -26,12 +26,14 @@ const hasGsyncd = async (): Promise<boolean> =>
 const untilRenamed = (): Promise<unknown> =>
   eventually('gsyncd is renamed', async () => !(await hasGsyncd()), { deadlineMs: settleMs });
 
-test('glusterd starts without its program for geo-replication', async () => {
-  await untilRenamed();
-  await b1.exec(['systemctl', 'restart', 'glusterd']);
-  expect(await b1.readFile('/var/log/glusterfs/glusterd.log')).toContain(
-    'geo-replication module not installed',
+test('glusterd starts without its program for geo-replication, from the first time on', async () => {
+  await eventually(
+    'glusterd has started',
+    async () => (await b1.exec(['systemctl', 'is-active', 'glusterd'], { reject: false })).exitCode === 0,
+    { deadlineMs: settleMs },
   );
+  const [, firstStart] = (await b1.readFile('/var/log/glusterfs/glusterd.log')).split('Started running');
+  expect(firstStart).toContain('geo-replication module not installed');
   await waitUntilHealthy(b1, settleMs);
 });
 

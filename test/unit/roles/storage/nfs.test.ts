@@ -82,7 +82,11 @@ describe('the NFS server for the common files', () => {
   it('runs until every web node uses the volume', () => {
     const ends = (web: NodeView): string[] => {
       const seen = seenBy(one.id, volume, [node(1, 'gluster'), web]);
-      return summaries(plan(seen, serving)).filter((summary) => summary.includes('nfs-server'));
+      const installed = applySteps(
+        serving,
+        plan(seen, serving).filter(({ kind }) => kind === 'packages'),
+      );
+      return summaries(plan(seen, installed)).filter((summary) => summary.includes('nfs-server'));
     };
     expect(ends(node(2, 'nfs'))).toEqual([]);
     const off = ['disable nfs-server.service', 'stop nfs-server.service'];

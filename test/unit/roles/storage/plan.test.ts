@@ -6,6 +6,7 @@ import { brickOf } from '../../../../roles/model/storage.ts';
 import type { NodeView, View } from '../../../../roles/model/view.ts';
 import { storage } from '../../../../roles/storage/index.ts';
 import { rowOf, volumeOptions } from '../../../../roles/storage/volume.ts';
+import { applySteps } from '../../../support/apply-steps.ts';
 import { nodeOf } from '../../../support/sketches.ts';
 import {
   absent,
@@ -64,7 +65,9 @@ describe('the plan of a storage node', () => {
   });
 
   it('sets up GlusterFS first', () => {
-    const kinds = plan(seenBy(2, volumeOn(1)), nothingObserved).map((step) => step.kind);
+    const view = seenBy(2, volumeOn(1));
+    const install = plan(view, nothingObserved);
+    const kinds = [...install, ...plan(view, applySteps(nothingObserved, install))].map(({ kind }) => kind);
     expect(kinds).toEqual(['packages', 'file', 'file', 'service', 'service']);
   });
 
