@@ -1,8 +1,8 @@
 import type { Details, Health } from '../model/facts.ts';
-import type { NodeId } from '../model/node.ts';
 import type { Observed } from '../model/observed.ts';
 import { servicesHealth } from '../model/service-health.ts';
-import { filesPath, interimCopies, type StorageView } from '../model/storage.ts';
+import { filesPath, groupOf, interimCopies, type StorageView } from '../model/storage.ts';
+import { agentAnswers, type NodeView, type View } from '../model/view.ts';
 import type { RoleInput } from '../role.ts';
 import { markFile } from './files.ts';
 import { nfsServes, servesNfs } from './nfs.ts';
@@ -48,10 +48,10 @@ function volumeHealth({ view, observed }: RoleInput<StorageSettings>, { bricks }
   if (!holds) return withoutBrick(volume, bricks.includes(view.self));
   if (!volume.started) return starting('the volume is being started');
   if (hasUnfinishedChange(observed)) return starting('a change of the volume is not finished yet');
-  return brickHealth(view.self, observed, volume);
+  return brickHealth(view, observed, volume);
 }
 
-function brickHealth(self: NodeId, observed: Observed, volume: Volume): Health {
+function brickHealth(view: View, observed: Observed, volume: Volume): Health {
   const [brick, backlog] = [brickSeen(observed), backlogSeen(observed)];
   if (brick === 'absent') return { state: 'failing', reason: 'the brick on this node does not run' };
   if (brick === 'unknown' || backlog === 'unknown')
@@ -60,12 +60,26 @@ function brickHealth(self: NodeId, observed: Observed, volume: Volume): Health {
     const left = `files left: about ${aboutMissing(observed)}`;
     return starting(`other copies lack changes (${left}); GlusterFS copies them while their nodes are up`);
   }
+  const failing = failingCopy(view, volume);
+  if (failing !== undefined) return starting(`the copy of the files on ${failing.record.name} is failing`);
   if (volume.bricks.length === interimCopies) {
-    const isFirst = volume.bricks[0] === self;
+    const isFirst = volume.bricks[0] === view.self;
     return isFirst ? starting('the third copy is not added yet') : ready('gets the second copy of the files');
   }
   return ready(
     volume.bricks.length === 1 ? 'stores the only copy of the files' : 'its copy of the files is complete',
+  );
+}
+
+/**
+ * A brick that starts again cannot know what it has missed. Only the other copies know this, and a role that is ready checks
+ * only every 15 s. So they are not ready while it fails, and become ready only by a check after its return.
+ */
+function failingCopy({ self, nodes }: View, { bricks }: Volume): NodeView | undefined {
+  const others = new Set(groupOf(bricks, self).filter((id) => id !== self));
+  return nodes.find(
+    (node) =>
+      others.has(node.record.id) && agentAnswers(node) && node.facts?.health.storage?.state === 'failing',
   );
 }
 
