@@ -49,8 +49,14 @@ const hasDrillRules = async (machine: LabMachine): Promise<boolean> =>
   (await machine.exec(['nft', 'list', 'tables'])).stdout.includes('drill');
 
 /** Waits for the rules, because a request on a busy host can fail without them. */
-async function untilB3IsCutOff(): Promise<void> {
-  await eventually('b3 has the rules of a drill', () => hasDrillRules(b3), { deadlineMs: settleMs });
+async function untilB3IsCutOff(drilling: ReturnType<typeof drill>): Promise<void> {
+  let earlyEnd: string | undefined;
+  void drilling.then(({ stdout, stderr }) => {
+    earlyEnd = stdout + stderr;
+  });
+  const hasBegun = async (): Promise<boolean> => earlyEnd !== undefined || hasDrillRules(b3);
+  await eventually('b3 has the rules of a drill', hasBegun, { deadlineMs: settleMs });
+  expect(earlyEnd, 'the output of a drill that has ended too early').toBeUndefined();
   expect(await reaches(b1, b3)).toBe(false);
 }
 
@@ -93,7 +99,7 @@ test.each([
 test('the kernel ends a drill when the agents are frozen, and no second drill starts meanwhile', async () => {
   await untilWhole();
   const drilling = drill(b1, 'b3', '--seconds', '30', '--max-wait', '120');
-  await untilB3IsCutOff();
+  await untilB3IsCutOff(drilling);
   await signalService(b3, 'muster', 'STOP');
   expect(await drill(b1, 'b2')).toMatchObject({
     exitCode: 1,
@@ -105,6 +111,17 @@ test('the kernel ends a drill when the agents are frozen, and no second drill st
   await drilling;
 });
 
+test('an interrupt ends a drill, and removes its application', async () => {
+  await untilWhole();
+  const drilling = drill(b1, 'b3', '--seconds', '120', '--max-wait', '120');
+  await untilB3IsCutOff(drilling);
+  await b1.exec(['pkill', '--signal', 'INT', '--newest', '--full', 'drill --yes']);
+  expect(await drilling).toMatchObject({ exitCode: 130 });
+  expect((await muster(b1, 'app', 'ls')).stdout).not.toContain('drill');
+  await eventually('the rules are gone', async () => !(await hasDrillRules(b3)), { deadlineMs: 30_000 });
+});
+
+// The last test: its drill is so short that the failover may begin only after its end.
 test('a drill ends early when visitors wait longer than the limit', async () => {
   await untilWhole();
   await muster(b1, 'db', 'switchover', 'b3').catch(() => undefined);
@@ -112,14 +129,4 @@ test('a drill ends early when visitors wait longer than the limit', async () => 
   const { stdout, exitCode } = await drill(b1, 'b3', '--seconds', '120', '--max-wait', '1');
   expect(exitCode).toBe(1);
   expect(stdout).toMatch(/b3 was off for \d\d? s: .*above the limit of 1 s/);
-});
-
-test('an interrupt ends a drill, and removes its application', async () => {
-  await untilWhole();
-  const drilling = drill(b1, 'b3', '--seconds', '120', '--max-wait', '120');
-  await untilB3IsCutOff();
-  await b1.exec(['pkill', '--signal', 'INT', '--newest', '--full', 'drill --yes']);
-  expect(await drilling).toMatchObject({ exitCode: 130 });
-  expect((await muster(b1, 'app', 'ls')).stdout).not.toContain('drill');
-  await eventually('the rules are gone', async () => !(await hasDrillRules(b3)), { deadlineMs: 30_000 });
 });
