@@ -1,3 +1,4 @@
+import { diskTrouble } from '../../roles/model/disk-report.ts';
 import type { NodeId } from '../../roles/model/node.ts';
 import { copies, groupOf, type StorageDecision } from '../../roles/model/storage.ts';
 import { carriersOf, type NodeView, nameOf, type View } from '../../roles/model/view.ts';
@@ -16,25 +17,48 @@ export interface Bricks {
  */
 export function bricksAfter(view: View, now: StorageDecision, forbidden: (id: NodeId) => boolean): Bricks {
   const { bricks } = now;
-  if (!isWhole(view, now) && !lostHolderDuringGrowth(view, now)) return { nodes: bricks };
+  const broken = brokenHolder(view, now, forbidden);
+  if (!isWhole(view, now, broken) && !lostHolderDuringGrowth(view, now)) return { nodes: bricks };
   const free = carriersOf(view, 'storage').filter(
     (node) => isFree(view, node, now) && !forbidden(node.record.id),
   );
-  return replaced(view, now, free, forbidden) ?? grown(view, now, free) ?? { nodes: bricks };
+  const leaving = bricks.find((id) => !isHere(view, id)) ?? broken ?? bricks.find(forbidden);
+  return replaced(view, now, free, leaving) ?? grown(view, now, free) ?? { nodes: bricks };
+}
+
+/**
+ * A node that the operator wants without its copy, and whose disk accepts no writes. This copy never becomes complete, so
+ * muster must not wait for that. The two other copies must work, because they are the only source.
+ */
+export function brokenHolder(
+  { nodes }: View,
+  { bricks }: StorageDecision,
+  forbidden: (id: NodeId) => boolean,
+): NodeId | undefined {
+  const holders = nodes.filter(({ record, verdict }) => bricks.includes(record.id) && verdict === 'alive');
+  const working = holders.filter(
+    (node) =>
+      diskTrouble(node, 'storage') === undefined && node.facts?.details?.storage?.['row'] === rowOf(bricks),
+  );
+  return holders.find((node) => {
+    const { id } = node.record;
+    const sources = working.filter(({ record }) => groupOf(bricks, id).includes(record.id));
+    return forbidden(id) && diskTrouble(node, 'storage') !== undefined && sources.length === copies - 1;
+  })?.record.id;
 }
 
 /**
  * Whether the volume is complete: its keeper reports it as decided, and no available copy lacks data. Missing data is
- * not checked while a holder of the volume is dead or has left.
+ * not checked while a holder of the volume is dead, has left, or is `broken`.
  */
-function isWhole(view: View, { bricks, keeper }: StorageDecision): boolean {
+function isWhole(view: View, { bricks, keeper }: StorageDecision, broken: NodeId | undefined): boolean {
   const row = rowOf(bricks);
   const said = (id: NodeId | undefined): Readonly<Record<string, string>> =>
     view.nodes.find(({ record }) => record.id === id)?.facts?.details?.storage ?? {};
   if (said(keeper)['row'] !== row || said(keeper)['volume'] !== 'started') return false;
   const [first] = bricks;
   if (bricks.length === 1) return said(first)['adopted'] === 'yes';
-  const gone = bricks.some((id) => !isHere(view, id));
+  const gone = broken !== undefined || bricks.some((id) => !isHere(view, id));
   return gone || bricks.every((id) => said(id)['row'] === row && said(id)['backlog'] === 'none');
 }
 
@@ -70,11 +94,9 @@ function replaced(
   view: View,
   { bricks }: StorageDecision,
   [successor]: readonly NodeView[],
-  forbidden: (id: NodeId) => boolean,
+  leaving: NodeId | undefined,
 ): Bricks | undefined {
-  if (bricks.length < copies || successor === undefined) return undefined;
-  const leaving = bricks.find((id) => !isHere(view, id)) ?? bricks.find(forbidden);
-  if (leaving === undefined) return undefined;
+  if (bricks.length < copies || successor === undefined || leaving === undefined) return undefined;
   const group = groupOf(bricks, leaving).filter((id) => id !== leaving);
   if (!group.every((id) => isHere(view, id))) return undefined;
   const { id, name } = successor.record;

@@ -11,7 +11,7 @@ import { decode, encode } from '../store/codec.ts';
 import { ifUnchanged } from '../store/compare-and-swap.ts';
 import type { Change } from './change.ts';
 import { eligible } from './choose-nodes.ts';
-import { bricksAfter } from './storage-bricks.ts';
+import { bricksAfter, brokenHolder } from './storage-bricks.ts';
 
 /** A new decision, and its reason. */
 interface Wanted {
@@ -66,7 +66,7 @@ function next(view: View, now: StorageDecision, snapshot: Snapshot): Wanted | un
   if (now.driver === 'nfs') return shared(view, now);
   if (isGivenUp(view, now)) return begunAgain(view);
   const bricks = bricksAfter(view, now, forbidden(snapshot));
-  const keeper = keeperOf(view, now);
+  const keeper = keeperOf(view, now, brokenHolder(view, now, forbidden(snapshot)));
   if (keeper === undefined) return undefined;
   const decision = { driver: now.driver, keeper: keeper.record.id, bricks: [...bricks.nodes] };
   if (bricks.sentence !== undefined) {
@@ -156,10 +156,10 @@ function shared(view: View, now: StorageDecision): Wanted | undefined {
 
 /**
  * The node that gives the commands for the volume. It stays the same while it is up. After that the next holder of
- * the files takes over, if it knows the volume.
+ * the files takes over, if it knows the volume. The plan of a `broken` node ends at its first write to the disk.
  */
-function keeperOf(view: View, now: StorageDecision): NodeView | undefined {
-  const able = carriersOf(view, 'storage').filter(agentAnswers);
+function keeperOf(view: View, now: StorageDecision, broken: NodeId | undefined): NodeView | undefined {
+  const able = carriersOf(view, 'storage').filter((node) => agentAnswers(node) && node.record.id !== broken);
   const holders = now.bricks.flatMap((id) => able.filter(({ record }) => record.id === id));
   return able.find(({ record }) => record.id === now.keeper) ?? holders.find((node) => !isOutsidePool(node));
 }

@@ -19,7 +19,7 @@ it.each([
   { when: 'its own last report was a failure', ordinal: 1, said: failing, is: complete },
   { when: 'a brick with other files is failing', ordinal: 4, said: failing, is: complete },
   { when: 'a dead node was failing', ordinal: 3, said: failing, verdict: 'dead' as const, is: complete },
-])('the health of a copy when $when', ({ ordinal, said, verdict = 'alive', is }) => {
+])('the health of a copy when $when', ({ ordinal, said, verdict = 'alive' as const, is }) => {
   const all = [1, 2, 3, 4, 5, 6];
   const reporter = nodeOf({ ordinal, roles: ['storage'], verdict, health: { storage: said } });
   const view = seenBy(
