@@ -65,8 +65,9 @@ function next(view: View, now: StorageDecision, snapshot: Snapshot): Wanted | un
   if (isMoving) return covered(now);
   if (now.driver === 'nfs') return shared(view, now);
   if (isGivenUp(view, now)) return begunAgain(view);
-  const bricks = bricksAfter(view, now, forbidden(snapshot));
-  const keeper = keeperOf(view, now, brokenHolder(view, now, forbidden(snapshot)));
+  const isForbidden = forbidden(snapshot);
+  const bricks = bricksAfter(view, now, isForbidden);
+  const keeper = keeperOf(view, now, brokenHolder(view, now, isForbidden));
   if (keeper === undefined) return undefined;
   const decision = { driver: now.driver, keeper: keeper.record.id, bricks: [...bricks.nodes] };
   if (bricks.sentence !== undefined) {

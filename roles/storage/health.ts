@@ -1,7 +1,7 @@
 import type { Details, Health } from '../model/facts.ts';
 import type { Observed } from '../model/observed.ts';
 import { servicesHealth } from '../model/service-health.ts';
-import { filesPath, groupOf, interimCopies, type StorageView } from '../model/storage.ts';
+import { filesPath, interimCopies, type StorageView } from '../model/storage.ts';
 import { agentAnswers, type NodeView, type View } from '../model/view.ts';
 import type { RoleInput } from '../role.ts';
 import { markFile } from './files.ts';
@@ -25,7 +25,7 @@ import {
 import { glusterd } from './service.ts';
 import type { StorageSettings } from './settings.ts';
 import { hasNfsOption } from './two-versions.ts';
-import { rowOf, type Volume, versionIn } from './volume.ts';
+import { otherCopies, rowOf, type Volume, versionIn } from './volume.ts';
 
 /** Ready when the files that this node keeps are available, and every copy is complete as far as the node knows. */
 export function health(input: RoleInput<StorageSettings>): Health {
@@ -75,11 +75,9 @@ function brickHealth(view: View, observed: Observed, volume: Volume): Health {
  * A brick that starts again cannot know what it has missed. Only the other copies know this, and a role that is ready checks
  * only every 15 s. So they are not ready while it fails, and become ready only by a check after its return.
  */
-function failingCopy({ self, nodes }: View, { bricks }: Volume): NodeView | undefined {
-  const others = new Set(groupOf(bricks, self).filter((id) => id !== self));
-  return nodes.find(
-    (node) =>
-      others.has(node.record.id) && agentAnswers(node) && node.facts?.health.storage?.state === 'failing',
+function failingCopy(view: View, { bricks }: Volume): NodeView | undefined {
+  return otherCopies(view, bricks).find(
+    (node) => agentAnswers(node) && node.facts?.health.storage?.state === 'failing',
   );
 }
 

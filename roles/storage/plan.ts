@@ -11,7 +11,7 @@ import { mountSeen } from '../model/mount.ts';
 import type { Observed } from '../model/observed.ts';
 import { paths } from '../model/paths.ts';
 import type { Step } from '../model/step.ts';
-import { copies, groupOf, interimCopies, type StorageView } from '../model/storage.ts';
+import { copies, interimCopies, type StorageView } from '../model/storage.ts';
 import { selfOf, type View } from '../model/view.ts';
 import type { RoleInput } from '../role.ts';
 import * as commands from './commands.ts';
@@ -40,7 +40,7 @@ import { glusterd } from './service.ts';
 import type { StorageSettings } from './settings.ts';
 import { dropNfsOption, dropSentVolume, sendVolume, takeVolume } from './two-versions.ts';
 import { awaitsOthers, overrule } from './unfinished-change.ts';
-import { rowOf } from './volume.ts';
+import { otherCopies, rowOf } from './volume.ts';
 import { areComplete, volumeSteps } from './volume-steps.ts';
 
 /**
@@ -158,13 +158,8 @@ function emptyFolder({ epoch }: StorageView): Step[] {
  */
 function endSilentBrick(view: View, { bricks }: StorageView, observed: Observed): Step[] {
   if (!isDiskSilent(view) || brickSeen(observed) !== 'runs') return [];
-  const group = new Set(groupOf(bricks, view.self));
-  const available = view.nodes.filter(
-    (node) =>
-      node.record.id !== view.self &&
-      group.has(node.record.id) &&
-      node.verdict === 'alive' &&
-      diskTrouble(node, 'storage') === undefined,
+  const available = otherCopies(view, bricks).filter(
+    (node) => node.verdict === 'alive' && diskTrouble(node, 'storage') === undefined,
   );
   return available.length === copies - 1 ? [commands.endBrick()] : [];
 }

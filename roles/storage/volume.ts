@@ -1,8 +1,8 @@
 import { fingerprint } from '../model/fingerprint.ts';
 import type { NodeId } from '../model/node.ts';
 import type { Answer } from '../model/observed.ts';
-import { filesPath, interimCopies, type StorageDecision } from '../model/storage.ts';
-import type { View } from '../model/view.ts';
+import { filesPath, groupOf, interimCopies, type StorageDecision } from '../model/storage.ts';
+import type { NodeView, View } from '../model/view.ts';
 
 /** The volume as this node's glusterd knows it. */
 export interface Volume {
@@ -123,3 +123,9 @@ export const volumeOptions = {
   'performance.quick-read': 'off',
   'network.inode-lru-limit': '50000',
 } as const;
+
+/** The other nodes that have the same files as this one. */
+export function otherCopies({ self, nodes }: View, bricks: readonly NodeId[]): readonly NodeView[] {
+  const group = groupOf(bricks, self);
+  return nodes.filter(({ record }) => record.id !== self && group.includes(record.id));
+}
