@@ -1,4 +1,4 @@
-import { letsCacheIn } from '../model/cache-callers.ts';
+import { letsCacheIn } from '../model/firewall-callers.ts';
 import { listen } from '../model/listen.ts';
 import type { Observed } from '../model/observed.ts';
 import { type Roster, rosterOf } from '../model/roster.ts';

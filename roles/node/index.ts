@@ -1,12 +1,12 @@
 import { applicationUsersMark } from '../model/application-user.ts';
 import { joinRevisions } from '../model/applied.ts';
 import { backupMark } from '../model/backup.ts';
-import { cachesLetIn } from '../model/cache-callers.ts';
 import { closureMark } from '../model/closure.ts';
 import { commandMark } from '../model/command.ts';
 import { durabilityMark, failoverMark, routinesMark, timeZoneMark } from '../model/database.ts';
 import { storageMoveMark } from '../model/external-storage.ts';
 import { fingerprint } from '../model/fingerprint.ts';
+import { callersLetIn } from '../model/firewall-callers.ts';
 import { htaccessMark } from '../model/htaccess.ts';
 import { httpWorkersMark } from '../model/http-workers.ts';
 import { listen } from '../model/listen.ts';
@@ -79,7 +79,7 @@ export const node: Role<NodeSettings> = {
       ...marks,
       ...memberDetails(input.view, input.observed, settled),
       ...forwardingDetails(input.view, input.observed),
-      ...cachesLetIn(input.view, input.observed),
+      ...callersLetIn(input.view, input.observed),
     };
   },
   applied: ({ view, observed }) => joinRevisions(fingerprint(blockOf(view)), firewallInForce(view, observed)),

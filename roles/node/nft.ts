@@ -1,6 +1,6 @@
 import { advertSources, firewallTable, firstPacket, handoverTable } from '../model/adverts.ts';
-import { callersOf } from '../model/cache-callers.ts';
 import { fingerprint } from '../model/fingerprint.ts';
+import { callersOf } from '../model/firewall-callers.ts';
 import { lines, ownedBy } from '../model/text.ts';
 import type { Adverts } from './adverts.ts';
 import type { OpenPort } from './open-ports.ts';

@@ -5,16 +5,17 @@ import type { Observed } from '../model/observed.ts';
 import { servicesHealth } from '../model/service-health.ts';
 import type { View } from '../model/view.ts';
 import type { RoleInput } from '../role.ts';
+import { awaitedFromOthers } from './awaited.ts';
 import { endpoints } from './endpoints-service.ts';
 import { apache, fpmOf } from './service.ts';
 import type { WebSettings } from './settings.ts';
-import { sharedNote, sharedTrouble } from './shared.ts';
+import { sharedNote } from './shared.ts';
 import { applicationsOf, unpackedOf } from './sites.ts';
 
 /**
  * The role is ready when PHP answers through Apache, on the address that the balancers use, and this node has the
- * current release of every application. The common files must have answered once. The state of the databases is not
- * part of this health, because pages that need no database are still served.
+ * current release of every application. A new node also waits for the common files and the firewalls of the others.
+ * The state of the databases is not part of this health, because pages that need no database are still served.
  */
 export function health({ view, observed }: RoleInput<WebSettings>): Health {
   const trouble = servicesHealth(observed, [endpoints, fpmOf(ownDebian(view)), apache]);
@@ -28,8 +29,8 @@ export function health({ view, observed }: RoleInput<WebSettings>): Health {
       reason: `PHP does not work: the health page has status ${page.status}, expected 200 and "ok"`,
     };
   }
-  const shared = sharedTrouble(view, observed);
-  if (shared !== undefined) return shared;
+  const awaited = awaitedFromOthers(view, observed);
+  if (awaited !== undefined) return awaited;
   const missing = missingReleases(view, observed);
   if (missing.length > 0) return { state: 'starting', reason: `waiting for a copy of ${missing.join(', ')}` };
   return { state: 'ready', reason: `PHP answers through Apache${sharedNote(view, observed)}` };

@@ -1,12 +1,12 @@
 import { ensureFiles, ensurePackages, ensureService, serviceFingerprint } from '../model/ensure.ts';
 import { externalId, nextOf } from '../model/external-storage.ts';
-import type { Details, Health } from '../model/facts.ts';
+import type { Details } from '../model/facts.ts';
 import { mountSeen } from '../model/mount.ts';
 import type { Observed, Question } from '../model/observed.ts';
 import { paths } from '../model/paths.ts';
 import type { FileSpec, Step } from '../model/step.ts';
 import { filesPath, usesVolume } from '../model/storage.ts';
-import { carriersOf, isReachable, type NodeView, selfOf, type View } from '../model/view.ts';
+import { selfOf, type View } from '../model/view.ts';
 import { sharedClient, sharedFiles } from './shared-client.ts';
 import { makePoint, secureMount, sharedCommand, showFolder } from './shared-commands.ts';
 import { externalPackages, hasMounted, planExternal, wantedExternal } from './shared-external.ts';
@@ -110,48 +110,19 @@ function folder(): Step[] {
   ];
 }
 
-/**
- * Why the web server gets no requests yet: its common files have not answered. Undefined once they have answered: if
- * the mount stops answering later, uploads fail, but pages are still served. Also undefined if no other node can
- * serve pages. A node that got requests only for this reason loses them when a node with the files is ready again.
- */
-export function sharedTrouble(view: View, observed: Observed): Health | undefined {
-  if (view.storage === undefined) return undefined;
-  const seen = mountSeen(observed.answers['shared']);
-  const others = otherServers(view);
-  if (seen.state === 'answers' || others.length === 0) return undefined;
-  const neverMounted =
-    seen.state === 'absent' && usesVolume(view) && observed.loaded[sharedClient.unit] === undefined;
-  if (wasReady(view) && !(neverMounted && others.some(hasFiles))) return undefined;
-  return { state: 'starting', reason: `the common files ${wordsFor[seen.state]}` };
-}
-
-const wordsFor = {
+/** Completes a sentence that begins with "the common files". */
+export const mountWords = {
   unknown: 'were not checked yet',
   absent: 'are not mounted yet',
   refuses: 'cannot be written',
   hangs: 'do not answer',
 } as const;
 
-function wasReady(view: View): boolean {
-  return selfOf(view).facts?.health.web?.state === 'ready';
-}
-
-function hasFiles({ facts }: NodeView): boolean {
-  return (facts?.details?.web?.['shared'] ?? 'silent') !== 'silent';
-}
-
-function otherServers(view: View): readonly NodeView[] {
-  return carriersOf(view, 'web').filter(
-    (node) => node.record.id !== view.self && isReachable(node) && node.facts?.health.web?.state === 'ready',
-  );
-}
-
 /** A note about the common files for a node that serves pages. Empty if they work. */
 export function sharedNote(view: View, observed: Observed): string {
   const seen = mountSeen(observed.answers['shared']);
   if (view.storage === undefined || seen.state === 'answers') return '';
-  return `; the common files ${wordsFor[seen.state]}: uploads fail`;
+  return `; the common files ${mountWords[seen.state]}: uploads fail`;
 }
 
 /** How this node gets the common files, for `facts.details`. `silent` while they do not answer. */
