@@ -3,7 +3,7 @@ import type { Details } from './facts.ts';
 import { listen } from './listen.ts';
 import type { Observed } from './observed.ts';
 import { redisInstances } from './redis.ts';
-import { isReachable, type NodeView, selfOf, type View } from './view.ts';
+import { agentAnswers, isReachable, type NodeView, selfOf, type View } from './view.ts';
 
 /** The set in muster's nftables table with the addresses that may call a port. */
 export function callersOf(port: number): string {
@@ -45,12 +45,15 @@ export function letsCacheIn(view: View, ordinal: number): boolean {
 }
 
 /**
- * The reachable nodes whose firewall refuses the applications on this node. Each node changes its firewall by itself, so
- * a busy one is some seconds late. A node whose agent is stopped does not change it.
+ * The reachable nodes whose firewall may refuse the applications on this node. Each node changes its firewall by itself, so
+ * a busy one is some seconds late. A stopped agent does not change it. One that has just started has not reported on it yet.
  */
 export function refusingWeb(view: View): readonly NodeView[] {
   const { ordinal } = selfOf(view).record;
-  return view.nodes.filter((node) => isReachable(node) && !letsIn(node, webWord, ordinal));
+  return view.nodes.filter((node) => {
+    if (node.record.id === view.self || !isReachable(node)) return false;
+    return node.facts?.details?.node === undefined ? agentAnswers(node) : !letsIn(node, webWord, ordinal);
+  });
 }
 
 function letsIn({ facts }: NodeView, word: string, ordinal: number): boolean {

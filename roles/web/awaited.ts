@@ -4,6 +4,7 @@ import { mountSeen } from '../model/mount.ts';
 import type { Observed } from '../model/observed.ts';
 import { usesVolume } from '../model/storage.ts';
 import { carriersOf, isReachable, type NodeView, selfOf, type View } from '../model/view.ts';
+import { endpointDetails } from './endpoints-plan.ts';
 import { mountWords } from './shared.ts';
 import { sharedClient } from './shared-client.ts';
 
@@ -14,7 +15,7 @@ import { sharedClient } from './shared-client.ts';
 export function awaitedFromOthers(view: View, observed: Observed): Health | undefined {
   const others = otherServers(view);
   if (others.length === 0) return undefined;
-  const reason = awaitedFiles(view, observed, others) ?? awaitedFirewalls(view);
+  const reason = awaitedFiles(view, observed, others) ?? awaitedServers(view, observed, others);
   return reason === undefined ? undefined : { state: 'starting', reason };
 }
 
@@ -31,11 +32,19 @@ function awaitedFiles(view: View, observed: Observed, others: readonly NodeView[
   return `the common files ${mountWords[seen.state]}`;
 }
 
-/** The balancer's check asks only PHP. It would pass while queries fail, and while visitors lose their sessions. */
-function awaitedFirewalls(view: View): string | undefined {
+/**
+ * The balancer's check asks only PHP. It would pass while queries fail, and while visitors lose their sessions. Reads fail
+ * until HAProxy has checked a database again, also after its firewall has opened. Writes wait for the primary instead.
+ */
+function awaitedServers(view: View, observed: Observed, others: readonly NodeView[]): string | undefined {
+  if (wasReady(view)) return undefined;
   const names = refusingWeb(view).map(({ record }) => record.name);
-  if (names.length === 0 || wasReady(view)) return undefined;
-  return `waiting until the agent on ${names.join(', ')} opens its firewall for this node`;
+  if (names.length > 0)
+    return `waiting until the agent on ${names.join(', ')} opens its firewall for this node`;
+  const othersRead = others.some(({ facts }) => facts?.details?.web?.['reads'] === 'up');
+  return othersRead && endpointDetails(observed)['reads'] === 'down'
+    ? 'no database answers the reads of this node'
+    : undefined;
 }
 
 function wasReady(view: View): boolean {

@@ -4,6 +4,7 @@ import { statusOf } from '../../harness/cluster.ts';
 import { waitForRosters } from '../../harness/haproxy.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { clusterOf } from '../../harness/join.ts';
+import { waitForCopies } from '../../harness/missing.ts';
 import { muster } from '../../harness/operator.ts';
 import { moveRoles } from '../../harness/places.ts';
 import { deploySample } from '../../harness/sample.ts';
@@ -22,6 +23,7 @@ beforeAll(async () => {
   [b1, b2, b3] = [lab.machine('b1'), lab.machine('b2'), lab.machine('b3')];
   await clusterOf(lab, 3, { vip });
   await deploySample(b1);
+  await waitForCopies(b1, settleMs);
   const two = ['b1', 'b2'];
   await moveRoles(lab.machines, { balancer: two, cache: two, db: two, web: two }, settleMs);
   await eventually(

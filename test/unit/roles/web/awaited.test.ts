@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { nothingObserved } from '../../../../roles/model/observed.ts';
+import { type Answer, nothingObserved } from '../../../../roles/model/observed.ts';
 import { web } from '../../../../roles/web/index.ts';
 import { WebSettings } from '../../../../roles/web/settings.ts';
 import { applySteps } from '../../../support/apply-steps.ts';
@@ -7,28 +7,52 @@ import { ready, viewOf } from '../../../support/sketches.ts';
 
 const settings = WebSettings.parse({});
 const serves = { web: ready };
-const usual = { letIn: '2', verdict: 'alive', own: {}, other: serves } as const;
+const refuses = { node: { 'web-let-in': '2' } };
+const usual = { b2: {}, own: {}, other: serves, reads: 'up', otherReads: 'up' } as const;
+const [firewall, noReads] = ['the agent on b2 opens its firewall', 'no database answers'];
+
+/** HAProxy's report with one database for reads. Its `srv_op_state` is 2 while it passes the checks. */
+function endpointsWith(reads: string): Answer {
+  const header = '1\n# be_name srv_id srv_addr srv_op_state srv_admin_state srv_uweight srv_port\n';
+  const rows = ['servers', 'reads'].map(
+    (name) => `${name} 2 10.77.0.12 ${reads === 'up' ? 2 : 0} 0 100 3306`,
+  );
+  return { ok: true, status: 200, text: header + rows.join('\n') };
+}
 
 it.each([
-  { ...usual, what: 'b2 does not let it in yet', state: 'starting' },
+  { ...usual, what: 'b2 lets it in', b2: { details: { node: { 'web-let-in': '1 2' } } }, awaits: '' },
+  { ...usual, what: 'b2 has no port for it', awaits: '' },
+  { ...usual, what: 'b2 refuses it', b2: { details: refuses }, awaits: firewall },
   {
     ...usual,
-    what: 'the agent on b2 was stopped before it let it in',
-    verdict: 'unmanaged',
-    state: 'starting',
+    what: 'a stopped b2 refuses it',
+    b2: { details: refuses, verdict: 'unmanaged' },
+    awaits: firewall,
   },
-  { ...usual, what: 'b2 lets it in', letIn: '1 2', state: 'ready' },
-  { ...usual, what: 'the node that did not let it in is lost', verdict: 'unreachable', state: 'ready' },
-  { ...usual, what: 'it has visitors already', own: serves, state: 'ready' },
-  { ...usual, what: 'no other node serves pages', other: {}, state: 'ready' },
-] as const)('a web server that works is $state if $what', ({ letIn, verdict, own, other, state }) => {
+  { ...usual, what: 'a lost b2 refused it', b2: { details: refuses, verdict: 'unreachable' }, awaits: '' },
+  { ...usual, what: 'the agent on b2 has just started', b2: { details: {} }, awaits: firewall },
+  {
+    ...usual,
+    what: 'a stopped b2 has reported nothing',
+    b2: { silent: true, verdict: 'unmanaged' },
+    awaits: '',
+  },
+  { ...usual, what: 'only its own reads fail', reads: 'down', awaits: noReads },
+  { ...usual, what: 'reads fail everywhere', reads: 'down', otherReads: 'down', awaits: '' },
+  { ...usual, what: 'it has visitors already', b2: { details: refuses }, own: serves, awaits: '' },
+  { ...usual, what: 'no other node serves pages', b2: { details: refuses }, other: {}, awaits: '' },
+] as const)('$what: a web server waits for $awaits', ({ b2, own, other, reads, otherReads, awaits }) => {
   const view = viewOf(
     { ordinal: 1, health: own },
-    { ordinal: 2, verdict, details: { node: { 'web-let-in': letIn } } },
-    { ordinal: 3, health: other },
+    { ordinal: 2, details: { node: {} }, ...b2 },
+    { ordinal: 3, health: other, details: { node: {}, web: { reads: otherReads } } },
   );
   const running = applySteps(nothingObserved, web.plan({ view, settings, observed: nothingObserved }));
-  const observed = { ...running, answers: { page: { ok: true, status: 200, text: 'ok\n' } as const } };
-  const reason = expect.stringContaining(state === 'ready' ? 'PHP answers' : 'the agent on b2');
-  expect(web.health({ view, settings, observed })).toEqual({ state, reason });
+  const page: Answer = { ok: true, status: 200, text: 'ok\n' };
+  const observed = { ...running, answers: { page, endpoints: endpointsWith(reads) } };
+  expect(web.health({ view, settings, observed })).toEqual({
+    state: awaits === '' ? 'ready' : 'starting',
+    reason: expect.stringContaining(awaits),
+  });
 });
