@@ -176,7 +176,8 @@ export function endpointDetails(observed: Observed): Details {
     (['writes', 'reads'] as const).flatMap((backend) => {
       const slots = runningSlots(answer, backend);
       if (slots === undefined) return [];
-      const ready = slots.filter(({ state }) => state === 'ready');
+      // After a start of HAProxy, a drained server is ready with weight 0, as its file says.
+      const ready = slots.filter(({ state, weight }) => state === 'ready' && weight > 0);
       const up = ready.some(({ number }) => answering.includes(number));
       return [[backend, ready.length === 0 ? 'none' : up ? 'up' : 'down']];
     }),

@@ -12,6 +12,8 @@ import { SampleVisitors } from '../../harness/sample-visitors.ts';
 import { vip } from '../../harness/visitors.ts';
 
 const settleMs = 180_000;
+/** The second reason applies if the agent on b2 has ended before it could report its last change of the firewall. */
+const awaited = /the agent on b2 opens its firewall|no database answers/;
 
 let lab: Lab;
 let b1: LabMachine;
@@ -45,11 +47,11 @@ test('a new web node gets no visitors until the firewall of the only replica let
     async () => {
       const { nodes } = await statusOf(b1);
       const role = nodes.find(({ name }) => name === 'b3')?.roles.find((one) => one.role === 'web');
-      return role?.state === 'ready' || role?.reason?.includes('firewall') === true ? role : undefined;
+      return role?.state === 'ready' || awaited.test(role?.reason ?? '') ? role : undefined;
     },
     { deadlineMs: settleMs },
   );
-  expect.soft(web).toMatchObject({ state: 'starting', reason: expect.stringContaining('the agent on b2') });
+  expect.soft(web.state).toBe('starting');
 
   await b2.exec(['systemctl', 'start', 'muster']);
   await waitForStatus(lab.machines, allHealthy(3), settleMs);

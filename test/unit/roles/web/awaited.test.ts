@@ -11,12 +11,16 @@ const refuses = { node: { 'web-let-in': '2' } };
 const usual = { b2: {}, own: {}, other: serves, reads: 'up', otherReads: 'up' } as const;
 const [firewall, noReads] = ['the agent on b2 opens its firewall', 'no database answers'];
 
-/** HAProxy's report with one database for reads. Its `srv_op_state` is 2 while it passes the checks. */
+/**
+ * HAProxy's report after its start: the primary works, and has weight 0 for reads. The `srv_op_state` of the replica is 2
+ * while it passes the checks.
+ */
 function endpointsWith(reads: string): Answer {
   const header = '1\n# be_name srv_id srv_addr srv_op_state srv_admin_state srv_uweight srv_port\n';
-  const rows = ['servers', 'reads'].map(
-    (name) => `${name} 2 10.77.0.12 ${reads === 'up' ? 2 : 0} 0 100 3306`,
-  );
+  const rows = ['servers', 'reads'].flatMap((name) => [
+    `${name} 2 10.77.0.12 ${reads === 'up' ? 2 : 0} 0 100 3306`,
+    `${name} 3 10.77.0.13 2 0 ${name === 'reads' ? 0 : 100} 3306`,
+  ]);
   return { ok: true, status: 200, text: header + rows.join('\n') };
 }
 
