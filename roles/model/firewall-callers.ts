@@ -1,9 +1,10 @@
 import { addressesIn } from './adverts.ts';
-import type { Details } from './facts.ts';
+import { type Details, hasMark } from './facts.ts';
 import { listen } from './listen.ts';
 import type { Observed } from './observed.ts';
 import { redisInstances } from './redis.ts';
 import { agentAnswers, isReachable, type NodeView, selfOf, type View } from './view.ts';
+import { voterMark } from './voters.ts';
 
 /** The set in muster's nftables table with the addresses that may call a port. */
 export function callersOf(port: number): string {
@@ -52,7 +53,9 @@ export function refusingWeb(view: View): readonly NodeView[] {
   const { ordinal } = selfOf(view).record;
   return view.nodes.filter((node) => {
     if (node.record.id === view.self || !isReachable(node)) return false;
-    return node.facts?.details?.node === undefined ? agentAnswers(node) : !letsIn(node, webWord, ordinal);
+    // Each cycle of the role `node` reports this mark together with the firewall. Other facts arrive before the first cycle.
+    const hasReported = hasMark(node.facts, voterMark);
+    return !letsIn(node, webWord, ordinal) || (!hasReported && agentAnswers(node));
   });
 }
 

@@ -38,6 +38,8 @@ it.each([
   const text = sets.join('\n');
   const observed = { ...nothingObserved, answers: { firewall: { ok: true, status: 0, text } as const } };
   const node = callersLetIn(viewOf({ ordinal: 2 }, { ordinal: 1 }), observed);
-  const refusing = refusingWeb(viewOf({ ordinal: 1 }, { ordinal: 2, details: { node } }));
+  const refusing = refusingWeb(
+    viewOf({ ordinal: 1 }, { ordinal: 2, details: { node: { ...node, voter: 'able' } } }),
+  );
   expect(refusing.map(({ record }) => record.name)).toEqual(by);
 });

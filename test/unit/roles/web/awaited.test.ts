@@ -7,7 +7,9 @@ import { ready, viewOf } from '../../../support/sketches.ts';
 
 const settings = WebSettings.parse({});
 const serves = { web: ready };
-const refuses = { node: { 'web-let-in': '2' } };
+/** What each cycle of the role `node` reports. */
+const node = { voter: 'able' };
+const refuses = { node: { ...node, 'web-let-in': '2' } };
 const usual = { b2: {}, own: {}, other: serves, reads: 'up', otherReads: 'up' } as const;
 const [firewall, noReads] = ['the agent on b2 opens its firewall', 'no database answers'];
 
@@ -25,7 +27,12 @@ function endpointsWith(reads: string): Answer {
 }
 
 it.each([
-  { ...usual, what: 'b2 lets it in', b2: { details: { node: { 'web-let-in': '1 2' } } }, awaits: '' },
+  {
+    ...usual,
+    what: 'b2 lets it in',
+    b2: { details: { node: { ...node, 'web-let-in': '1 2' } } },
+    awaits: '',
+  },
   { ...usual, what: 'b2 has no port for it', awaits: '' },
   { ...usual, what: 'b2 refuses it', b2: { details: refuses }, awaits: firewall },
   {
@@ -35,7 +42,12 @@ it.each([
     awaits: firewall,
   },
   { ...usual, what: 'a lost b2 refused it', b2: { details: refuses, verdict: 'unreachable' }, awaits: '' },
-  { ...usual, what: 'the agent on b2 has just started', b2: { details: {} }, awaits: firewall },
+  {
+    ...usual,
+    what: 'the agent on b2 has just started',
+    b2: { details: { node: { watched: 'early' } } },
+    awaits: firewall,
+  },
   {
     ...usual,
     what: 'a stopped b2 has reported nothing',
@@ -49,8 +61,8 @@ it.each([
 ] as const)('$what: a web server waits for $awaits', ({ b2, own, other, reads, otherReads, awaits }) => {
   const view = viewOf(
     { ordinal: 1, health: own },
-    { ordinal: 2, details: { node: {} }, ...b2 },
-    { ordinal: 3, health: other, details: { node: {}, web: { reads: otherReads } } },
+    { ordinal: 2, details: { node }, ...b2 },
+    { ordinal: 3, health: other, details: { node, web: { reads: otherReads } } },
   );
   const running = applySteps(nothingObserved, web.plan({ view, settings, observed: nothingObserved }));
   const page: Answer = { ok: true, status: 200, text: 'ok\n' };

@@ -24,7 +24,10 @@ const external: StorageView = { ...common, driver: 'external', bricks: [] };
 /** The view of b2. `started`: b1 reports that the volume can be mounted. */
 function view(storage: StorageView, how: { started?: boolean; health?: Facts['health'] } = {}): View {
   const { facts, ...first } = nodeOf({ ordinal: 1 });
-  const details = { node: {}, ...(how.started === true ? { storage: { volume: 'started' } } : {}) };
+  const details = {
+    node: { voter: 'able' },
+    ...(how.started === true ? { storage: { volume: 'started' } } : {}),
+  };
   const nodes = [
     { ...first, ...(facts === undefined ? {} : { facts: { ...facts, details, health: { web: ready } } }) },
     nodeOf({ ordinal: 2, ...(how.health === undefined ? {} : { health: how.health }) }),
