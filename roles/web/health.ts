@@ -14,8 +14,8 @@ import { applicationsOf, unpackedOf } from './sites.ts';
 
 /**
  * The role is ready when PHP answers through Apache, on the address that the balancers use, and this node has the
- * current release of every application. A new node also waits for the common files and the firewalls of the others.
- * The state of the databases is not part of this health, because pages that need no database are still served.
+ * current release of every application. A new node also waits for the common files, the other firewalls and its reads.
+ * A database that fails later does not change this health, because pages that need no database are still served.
  */
 export function health({ view, observed }: RoleInput<WebSettings>): Health {
   const trouble = servicesHealth(observed, [endpoints, fpmOf(ownDebian(view)), apache]);
