@@ -1,7 +1,9 @@
 import { expect, it } from 'vitest';
+import { userIds } from '../../../../roles/model/application-user.ts';
 import { callersLetIn, letsCacheIn, refusingWeb } from '../../../../roles/model/firewall-callers.ts';
 import { listen } from '../../../../roles/model/listen.ts';
 import { nothingObserved } from '../../../../roles/model/observed.ts';
+import { sampleApplication, sampleRelease } from '../../../support/sample-application.ts';
 import { viewOf } from '../../../support/sketches.ts';
 
 const listing = `table inet muster {
@@ -25,6 +27,11 @@ it.each([
 const setOf = (port: number, ...ordinals: number[]): string =>
   `set from_${port} {\n elements = { ${ordinals.map((ordinal) => `10.77.0.1${ordinal}`).join(', ')} }\n}`;
 
+const withRedis = {
+  applications: [sampleApplication({ releases: [sampleRelease('r1', { redis: true })], current: 'r1' })],
+  applicationUsers: { shop: userIds.first },
+};
+
 it.each([
   {
     what: 'lets it call the database and the sessions',
@@ -33,11 +40,16 @@ it.each([
   },
   { what: 'does not let it call the database', sets: [setOf(3306, 2)], by: ['b2'] },
   { what: 'lets it in only as a replica', sets: [setOf(3306, 1, 2), setOf(listen.pool, 2)], by: ['b2'] },
+  {
+    what: 'does not let it call the Redis of an application',
+    sets: [setOf(3306, 1, 2), setOf(listen.redis, 2)],
+    by: ['b2'],
+  },
   { what: 'has no port for web nodes', sets: [setOf(listen.origin, 2)], by: [] },
 ])('a web node is refused by $by, if the firewall of b2 $what', ({ sets, by }) => {
   const text = sets.join('\n');
   const observed = { ...nothingObserved, answers: { firewall: { ok: true, status: 0, text } as const } };
-  const node = callersLetIn(viewOf({ ordinal: 2 }, { ordinal: 1 }), observed);
+  const node = callersLetIn({ ...viewOf({ ordinal: 2 }, { ordinal: 1 }), ...withRedis }, observed);
   const refusing = refusingWeb(
     viewOf({ ordinal: 1 }, { ordinal: 2, details: { node: { ...node, voter: 'able' } } }),
   );
