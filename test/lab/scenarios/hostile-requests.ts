@@ -143,7 +143,8 @@ export function requestTests(nodes: () => readonly LabMachine[], deploy: Deploy)
       expect(first).toHaveProperty('x-cache');
       const { text } = await hostedPage(vip, host, path);
       expect(text).toMatch(/\}0$/);
-      expect(text).not.toContain('666');
+      // Only a whole word counts: X-Muster-Version contains a time, which can have the same digits.
+      expect(text).not.toMatch(/\b666\b/);
     },
   );
 }
