@@ -31,7 +31,8 @@ export interface Wait {
 /** Short enough for an operator who watches. The load on the agent is negligible. */
 const pollMs = 250;
 const eventsPerPoll = 50;
-const shownLogLines = 10;
+/** An error of the agent has four lines, and systemd adds up to eight until the next start. */
+const shownLogLines = 12;
 
 /** An upper limit for a service that keeps failing with a new message each time. */
 const longestWaitMs = 30 * 60_000;

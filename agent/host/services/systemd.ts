@@ -19,6 +19,16 @@ const jobTimeoutMs = 120_000;
 const logLinesInErrors = 20;
 
 /**
+ * At each restart of a unit, systemd writes these three lines for every process that stays in it, such as those of an
+ * upgrade. They would push the reason for the restart out of the end of the log. Source: src/core/unit.c of systemd.
+ */
+const leftOverNote =
+  /remains running after unit stopped|Found left-over process|indicates unclean termination of a previous run/;
+
+/** How many such notes `log` can skip: those of more than 60 processes. */
+const mostLeftOverNotes = 200;
+
+/**
  * A reload normally takes a second or two. A reload that takes longer than this hangs, and the health
  * questions will show it.
  */
@@ -125,12 +135,13 @@ export class SystemdServices implements HostServices {
       '-o',
       'cat',
       '-n',
-      String(lines),
+      String(lines + mostLeftOverNotes),
       '-u',
       unit,
     ] as const;
     const { stdout } = await this.#commands.run(argv);
-    return stdout.split('\n').filter((line) => line !== '');
+    const said = stdout.split('\n').filter((line) => line !== '' && !leftOverNote.test(line));
+    return said.slice(-lines);
   }
 
   /** systemd itself restarts services that end, as muster's drop-ins configure it. */

@@ -219,9 +219,22 @@ describe('reload', () => {
 describe('log', () => {
   it('returns the lines, oldest first', async () => {
     const { commands, services } = make(active);
-    commands.script('journalctl', { stdout: 'one\ntwo\n' });
+    commands.script('journalctl', { stdout: 'one\ntwo\nthree\n' });
 
-    expect(await services.log(apache, 2)).toEqual(['one', 'two']);
-    expect(commands.lines).toEqual(['journalctl --no-pager --quiet -o cat -n 2 -u apache2.service']);
+    expect(await services.log(apache, 2)).toEqual(['two', 'three']);
+    expect(commands.lines).toEqual(['journalctl --no-pager --quiet -o cat -n 202 -u apache2.service']);
+  });
+
+  it.each([
+    'apache2.service: Unit process 2110 (tee) remains running after unit stopped.',
+    'apache2.service: Found left-over process 2110 (tee) in control group while starting unit. Ignoring.',
+    'This usually indicates unclean termination of a previous run, or service implementation deficiencies.',
+    'apache2.service: This usually indicates unclean termination of a previous run, or service implementation deficiencies.',
+  ])('leaves out a note about other processes of the unit: %s', async (note) => {
+    const { commands, services } = make(active);
+    const said = ['no space left', 'apache2.service: Main process exited, code=exited, status=1/FAILURE'];
+    commands.script('journalctl', { stdout: [...said, note, note, ''].join('\n') });
+
+    expect(await services.log(apache, 2)).toEqual(said);
   });
 });
