@@ -26,9 +26,12 @@ const shell = (machine: LabMachine, script: string): Promise<unknown> => machine
 const change = (machine: LabMachine, verb: 'add' | 'delete', address: string): Promise<unknown> =>
   machine.exec(['ip', 'address', verb, `${address}/${String(PREFIX_BITS)}`, 'dev', 'host0']);
 
-/** Keeps systemd-networkd from restoring the addresses of a machine. */
+/**
+ * Keeps systemd-networkd from restoring the addresses of a machine. To stop it is not enough: each start of a service
+ * that wants `network-online.target`, such as etcd, starts it again.
+ */
 const stopNetworkService = (machine: LabMachine): Promise<unknown> =>
-  machine.exec(['systemctl', 'stop', 'systemd-networkd.socket', 'systemd-networkd']);
+  machine.exec(['systemctl', 'mask', '--runtime', '--now', 'systemd-networkd.socket', 'systemd-networkd']);
 
 /** The commands that give a machine its address and its default route back. */
 const restored = ({ address }: LabMachine): string =>
