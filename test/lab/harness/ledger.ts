@@ -1,8 +1,9 @@
-import { createHash, randomInt } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import { request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 import { scaled } from '../core/pace.ts';
+import { visitorHeader } from './visitor-address.ts';
 
 /** The address of the sample application (test/lab/sample). */
 interface LedgerPlace {
@@ -44,9 +45,6 @@ export interface Ledger {
 
 /** To list what it has, the application reads every upload. */
 const timeoutMs = { POST: 20_000, GET: 120_000 };
-
-/** The requests name this many visitors. A balancer believes them only if the host is in `balancer.trusted`. */
-const visitorCount = 20;
 
 /**
  * Writes entries and uploads at a constant rate, and remembers each one that was acknowledged. All of these must
@@ -135,9 +133,8 @@ async function send(
 ): Promise<Answered> {
   const { promise, resolve, reject } = Promise.withResolvers<Answered>();
   const signal = AbortSignal.timeout(scaled(timeoutMs[method]));
-  const visitor = `192.0.2.${1 + randomInt(visitorCount)}`;
   const asked = request(
-    { host: address, path, method, headers: { host, 'x-forwarded-for': visitor }, agent: false, signal },
+    { host: address, path, method, headers: { host, ...visitorHeader() }, agent: false, signal },
     (response) => {
       const { statusCode = 0, headers } = response;
       const attempts = Number(headers['x-attempts'] ?? 1);

@@ -2,6 +2,7 @@ import { Agent, request } from 'node:http';
 import { Agent as SecureAgent, request as secureRequest } from 'node:https';
 import type { Outcome } from './load-report.ts';
 import type { LoadSettings, RequestKind } from './load-settings.ts';
+import { visitorHeader } from './visitor-address.ts';
 
 /** The body of a POST. */
 const BODY = 'muster=lab';
@@ -75,6 +76,7 @@ const requestOnce = async (settings: LoadSettings, how: RequestKind, atMs: numbe
         agent: how.keepAlive ? keeping : fresh,
         ...(settings.host === undefined ? {} : { servername: settings.host }),
         headers: {
+          ...visitorHeader(),
           ...(settings.host === undefined ? {} : { host: settings.host }),
           ...(how.post ? { 'content-type': 'application/x-www-form-urlencoded' } : {}),
         },

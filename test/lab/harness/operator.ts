@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 
+import { GATEWAY } from '../core/address.ts';
 import type { CommandResult } from '../core/run.ts';
 import { allHealthy, namesWithRole, type StatusCheck, waitForStatus } from './agreement.ts';
 import { statusOf } from './cluster.ts';
@@ -114,6 +115,14 @@ export async function limitToPages(first: LabMachine): Promise<void> {
   const one = ['cache', 'db', 'storage'].map((role) => `${role}.nodes=1`);
   await muster(first, 'settings', 'set', '--yes', ...one, 'storage.driver=local');
   await muster(first, 'role', 'forbid', first.name, 'cache');
+}
+
+/**
+ * Makes the balancers count each visitor of a load separately. Otherwise all are one client, and so many of its
+ * POSTs can wait, during a switchover or on a busy host, that further ones get status 429.
+ */
+export async function trustHost(machine: LabMachine): Promise<void> {
+  await muster(machine, 'settings', 'set', `balancer.trusted=[${GATEWAY}]`, '--yes');
 }
 
 /** Cuts or mends the links between two groups of machines. */

@@ -19,6 +19,7 @@ import {
   muster,
   nodesSeenBy,
   onlyDrained,
+  trustHost,
   waitForHolder,
 } from '../harness/operator.ts';
 import { openProbe, pageArrives } from '../harness/probe.ts';
@@ -64,6 +65,7 @@ describe('a cluster that grows, loses machines and is attacked', () => {
     holders = watchHolders(lab.machines, vip);
     await withLastEvents(() => install(b1, ['--vip', vip]));
     await limitToPages(b1);
+    await trustHost(b1);
     brief = await tokenOn(b1, { minutes: 1 });
   });
 

@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { GATEWAY } from '../../core/address.ts';
 import type { CommandResult } from '../../core/run.ts';
 import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
 import { clientOf, eventsOf, install, statusOf, waitUntilHealthy } from '../../harness/cluster.ts';
@@ -8,7 +7,7 @@ import { hostedPage } from '../../harness/hosted-page.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { clusterOf, joinAll } from '../../harness/join.ts';
 import { waitForCopies } from '../../harness/missing.ts';
-import { muster } from '../../harness/operator.ts';
+import { muster, trustHost } from '../../harness/operator.ts';
 import { receiveWithoutSync } from '../../harness/own-disk.ts';
 import { primaryOn } from '../../harness/primary.ts';
 import { withReboots } from '../../harness/reboots.ts';
@@ -107,8 +106,7 @@ describe('three machines with Debian 12 and a site in use', () => {
       await receiveWithoutSync(machine);
     }
     await clusterOf(lab, 3, { vip });
-    // Writes wait during a switchover. If all came from one address, they would exceed its limit of open requests.
-    await muster(lab.machine('b1'), 'settings', 'set', `balancer.trusted=[${GATEWAY}]`, '--yes');
+    await trustHost(lab.machine('b1'));
     await deploySample(lab.machine('b1'));
     await waitForCopies(lab.machine('b1'), settleMs);
     return lab;

@@ -1,6 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { GATEWAY } from '../../core/address.ts';
 import { type StatusCheck, waitForStatus } from '../../harness/agreement.ts';
 import { startAuthority } from '../../harness/authority.ts';
 import { openBrowser } from '../../harness/browser.ts';
@@ -10,7 +9,7 @@ import { eventually, type Lab, type LabMachine, openLab } from '../../harness/in
 import { joinAll } from '../../harness/join.ts';
 import { startLedger } from '../../harness/ledger.ts';
 import { startLoad } from '../../harness/load.ts';
-import { muster, powerOn } from '../../harness/operator.ts';
+import { muster, powerOn, trustHost } from '../../harness/operator.ts';
 import { moveRoles, type Places, placedAs } from '../../harness/places.ts';
 import { deploySample, sampleHost } from '../../harness/sample.ts';
 import { keepVisiting, openSessions, Session, waitForPool } from '../../harness/sessions.ts';
@@ -119,8 +118,7 @@ describe('a site that grows from one machine to five', () => {
     'no request fails and no write is lost while the cluster grows to five and its roles move',
     growth,
     async () => {
-      // Writes wait during a switchover. If all came from one address, they would exceed its limit of open requests.
-      await muster(b1, 'settings', 'set', `balancer.trusted=[${GATEWAY}]`, '--yes');
+      await trustHost(b1);
       const percent = (share: number): number => (visitsPerSecond() * share) / 100;
       const ledger = startLedger({
         address: vip,
