@@ -2,8 +2,11 @@ import type { Mark } from './facts.ts';
 import type { NodeId } from './node.ts';
 import { carriersOf, isReachable, type NodeView, type View } from './view.ts';
 
-/** An entry of `details.web`: the client of the common files uses so much memory that it has to start again. */
-export const largeClient: Mark = { name: 'shared-client', value: 'large' };
+/**
+ * An entry of `details.web`: the client of the common files has to start again. It uses too much memory, or has given up a
+ * brick. Both have the same value, which older builds know too.
+ */
+export const dueClient: Mark = { name: 'shared-client', value: 'large' };
 
 /**
  * The web server whose client of the common files is started again now. Only one server does this at a time, and only while
@@ -11,7 +14,7 @@ export const largeClient: Mark = { name: 'shared-client', value: 'large' };
  */
 export function serverToRemount(view: View): NodeId | undefined {
   const servers = carriersOf(view, 'web').filter(isReachable);
-  const next = servers.find((node) => webDetail(node, largeClient.name) === largeClient.value);
+  const next = servers.find((node) => webDetail(node, dueClient.name) === dueClient.value);
   const others = servers.filter((node) => node !== next);
   return others.length > 0 && others.every(isServing) ? next?.record.id : undefined;
 }

@@ -22,9 +22,10 @@ import { apache, fpmOf, packagesOf } from './service.ts';
 import { sessionPaths } from './sessions.ts';
 import { WebSettings } from './settings.ts';
 import { sharedDetail, sharedFilesOf, sharedQuestion, volumePackages } from './shared.ts';
+import { brickQuestions } from './shared-bricks.ts';
 import { sharedClient } from './shared-client.ts';
 import { triedDetail } from './shared-external.ts';
-import { clientDetail, clientQuestion } from './shared-memory.ts';
+import { clientDetail, clientQuestion } from './shared-remount.ts';
 import { siteFilePaths } from './site-files.ts';
 import { applicationsOf, wordsOf } from './sites.ts';
 import { needsProxy, proxyPaths, workerProxy } from './worker-proxy.ts';
@@ -75,7 +76,10 @@ export const web: Role<WebSettings> = {
         ...endpointsPaths(selfOf(view).facts?.hardware.init === 'systemd'),
       ],
       usesVolume(view)
-        ? { questions: { shared: sharedQuestion(view), client: clientQuestion }, services: [sharedClient] }
+        ? {
+            questions: { shared: sharedQuestion(view), client: clientQuestion, ...brickQuestions },
+            services: [sharedClient],
+          }
         : { questions: { shared: sharedQuestion(view) }, services: [] },
     ),
   plan,

@@ -14,8 +14,9 @@ import { apache, fpmOf, packagesOf } from './service.ts';
 import { sessionFiles } from './sessions.ts';
 import type { WebSettings } from './settings.ts';
 import { planShared, reconnectShared } from './shared.ts';
+import { markLostBricks } from './shared-bricks.ts';
 import { tryNext } from './shared-external.ts';
-import { remountShared } from './shared-memory.ts';
+import { remountShared } from './shared-remount.ts';
 import { formerPoolsPath, siteFiles } from './site-files.ts';
 import { allExtensionPackages, sitesOf } from './sites.ts';
 import { ensureProxy, isSwitching, proxyFiles } from './worker-proxy.ts';
@@ -51,6 +52,7 @@ export function plan(input: RoleInput<WebSettings>): Step[] {
     ...inTask('mount the common files', planShared(view, observed)),
     ...ensureWorkers(view, observed, sites, isSwitching(observed, routes)),
     ...ensurePackages(observed, mailPackages(view), 'the mail relay'),
+    ...markLostBricks(view, observed),
     // These end the cycle while they have to wait.
     ...reconnectShared(view, observed),
     ...remountShared(view, observed),

@@ -1,6 +1,7 @@
 import { basename } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
+import { eventsOf } from '../../harness/cluster.ts';
 import { printFigure } from '../../harness/figure.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { clusterOf } from '../../harness/join.ts';
@@ -72,4 +73,23 @@ test('a node whose programs get no CPU time keeps its locks', async () => {
   }
   await b3.exec(['systemctl', 'stop', 'locker']);
   await eventually('the file is free', () => isFree('--nonblock'), patient);
+});
+
+test('a client stays without its connection to one brick: only this client starts again', async () => {
+  const remounts = async (machine: LabMachine): Promise<string[]> =>
+    (await eventsOf(machine))
+      .filter(({ id }) => id === 'web.shared-remounted')
+      .map(({ sentence }) => sentence);
+  // GlusterFS gives up a brick only in a rare race. These rules have the same effect until they are removed.
+  const rules = `table inet lost { chain out { type filter hook output priority 0;
+    ip daddr ${b3.address} tcp dport 49152-49154 reject with tcp reset; }; }`;
+  await b2.exec(['nft', '--file', '-'], { input: rules });
+  await eventually('b2 has mounted the files again', async () => (await remounts(b2)).length > 0, patient);
+  await b2.exec(['nft', 'delete', 'table', 'inet', 'lost']);
+  await heal();
+  expect(await Promise.all([b1, b2, b3].map(remounts))).toEqual([
+    [],
+    [expect.stringContaining('does not connect to the copy on b3')],
+    [],
+  ]);
 });

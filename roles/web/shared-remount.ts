@@ -3,9 +3,10 @@ import { serviceFingerprint } from '../model/ensure.ts';
 import type { Details } from '../model/facts.ts';
 import { mountSeen } from '../model/mount.ts';
 import type { Observed, Question } from '../model/observed.ts';
-import { largeClient, serverToRemount } from '../model/remount.ts';
+import { dueClient, serverToRemount } from '../model/remount.ts';
 import type { Step } from '../model/step.ts';
 import { selfOf, type View } from '../model/view.ts';
+import { lostBricks, unmarkLostBricks } from './shared-bricks.ts';
 import { sharedClient, sharedFiles } from './shared-client.ts';
 
 /**
@@ -44,16 +45,24 @@ function isLarge(view: View, observed: Observed): boolean {
   return (clientMiB(observed) ?? 0) > Math.max(leastLimitMiB, wholeMiB * limitShare);
 }
 
+/** Why the client has to start again. Undefined if it can stay. */
+function reasonToRemount(view: View, observed: Observed): string | undefined {
+  const lost = lostBricks(view, observed);
+  if (lost.length > 0) return `its client does not connect to the copy on ${lost.join(', ')}`;
+  return isLarge(view, observed) ? 'its client uses too much memory' : undefined;
+}
+
 /**
  * Tells the other nodes that the client has to start again. This stays so until the new client has mounted the files. Only
  * then does this node get requests again.
  */
 export function clientDetail(view: View, observed: Observed): Details {
-  const wasLarge = selfOf(view).facts?.details?.web?.[largeClient.name] === largeClient.value;
+  const wasDue = selfOf(view).facts?.details?.web?.[dueClient.name] === dueClient.value;
   // This node could take the turn from the other one, which would get requests while its client starts again.
-  if (!wasLarge && serverToRemount(view) !== undefined) return {};
+  if (!wasDue && serverToRemount(view) !== undefined) return {};
   const isMounted = mountSeen(observed.answers['shared']).state === 'answers';
-  return isLarge(view, observed) || (wasLarge && !isMounted) ? { [largeClient.name]: largeClient.value } : {};
+  const isDue = reasonToRemount(view, observed) !== undefined || (wasDue && !isMounted);
+  return isDue ? { [dueClient.name]: dueClient.value } : {};
 }
 
 /** Requests that are in progress when the last balancer stops sending new ones end in this time. */
@@ -61,7 +70,8 @@ const finishS = 10;
 
 /** Starts the client again when it is the turn of this node, and its requests have ended. */
 export function remountShared(view: View, observed: Observed): Step[] {
-  if (!isLarge(view, observed) || serverToRemount(view) !== view.self) return [];
+  const why = reasonToRemount(view, observed);
+  if (why === undefined || serverToRemount(view) !== view.self) return [];
   return [
     ...awaitTrafficEnd(view, view.self, 'mount of the common files'),
     {
@@ -78,8 +88,9 @@ export function remountShared(view: View, observed: Observed): Step[] {
       action: 'restart',
       service: sharedClient,
       fingerprint: serviceFingerprint(sharedClient, sharedFiles(view)),
-      why: 'its client uses too much memory',
+      why,
       tells: 'healed',
     },
+    ...(lostBricks(view, observed).length > 0 ? [unmarkLostBricks('the client is new')] : []),
   ];
 }

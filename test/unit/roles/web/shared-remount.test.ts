@@ -4,7 +4,7 @@ import { mountStatus } from '../../../../roles/model/mount.ts';
 import { type Answer, nothingObserved, type Observed } from '../../../../roles/model/observed.ts';
 import { rosterOf } from '../../../../roles/model/roster.ts';
 import type { View } from '../../../../roles/model/view.ts';
-import { clientDetail, remountShared } from '../../../../roles/web/shared-memory.ts';
+import { clientDetail, remountShared } from '../../../../roles/web/shared-remount.ts';
 import { nodeOf, ready, viewOf } from '../../../support/sketches.ts';
 
 const large: Details = { shared: 'gluster', 'shared-client': 'large' };
