@@ -11,7 +11,8 @@ import { clusterOf, joinAll } from '../../harness/join.ts';
 import { balancersAndOthers, muster, waitForHolder } from '../../harness/operator.ts';
 import { vip } from '../../harness/visitors.ts';
 
-const settleMs = 120_000;
+/** A client of GlusterFS may give up a brick. muster mounts again within four minutes, and the repair needs one more. */
+const settleMs = 360_000;
 /** Longer than the agent waits for its address when it starts. */
 const awayMs = 9_000;
 /** keepalived takes an address after 0.6 s without a master, and holds it at least as long. */
