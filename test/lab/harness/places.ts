@@ -3,7 +3,7 @@ import { namesWithRole, type StatusCheck, waitForStatus } from './agreement.ts';
 import { eventually } from './eventually.ts';
 import type { LabMachine } from './machine.ts';
 import { muster } from './operator.ts';
-import { primaryOn } from './primary.ts';
+import { primaryOn, switchOver } from './primary.ts';
 
 /** For each of these roles, the sorted names of its nodes. */
 export type Places = Readonly<Partial<Record<PlaceableRole, readonly string[]>>>;
@@ -54,19 +54,6 @@ export async function moveRoles(
     for (const { name } of others) await muster(operator, 'role', 'forbid', name, role);
   }
   await waitForStatus(nodes, placedAs(places), deadlineMs);
-}
-
-/** A new replica is ready, but counts as late until its lag was measured several times (roles/db/lag.ts). */
-async function switchOver(operator: LabMachine, name: string, deadlineMs: number): Promise<void> {
-  const { exitCode, stderr } = await eventually(
-    `${name} keeps up with the primary`,
-    async () => {
-      const result = await operator.exec(['muster', 'db', 'switchover', name], { reject: false });
-      return result.stderr.includes('or is late') ? undefined : result;
-    },
-    { deadlineMs, everyMs: 1_000 },
-  );
-  if (exitCode !== 0) throw new Error(stderr);
 }
 
 /** Lets muster decide about these roles again. They stay where they are until there is a reason to move them. */

@@ -32,3 +32,19 @@ export async function replacePrimary(
     { deadlineMs },
   );
 }
+
+/**
+ * Moves the primary as soon as the target keeps up. A replica counts as late until it follows the latest primary, and a new
+ * one until its lag was measured several times (roles/db/lag.ts).
+ */
+export async function switchOver(operator: LabMachine, name: string, deadlineMs: number): Promise<void> {
+  const { exitCode, stderr } = await eventually(
+    `${name} keeps up with the primary`,
+    async () => {
+      const result = await operator.exec(['muster', 'db', 'switchover', name], { reject: false });
+      return result.stderr.includes('or is late') ? undefined : result;
+    },
+    { deadlineMs, everyMs: 1_000 },
+  );
+  if (exitCode !== 0) throw new Error(stderr);
+}

@@ -3,8 +3,7 @@ import { type LabBrowser, openBrowser } from '../../harness/browser.ts';
 import { type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { clusterOf } from '../../harness/join.ts';
 import { waitForCopies } from '../../harness/missing.ts';
-import { muster } from '../../harness/operator.ts';
-import { primaryOn } from '../../harness/primary.ts';
+import { primaryOn, switchOver } from '../../harness/primary.ts';
 import { vip } from '../../harness/visitors.ts';
 import { blogHost, certifyBlog, deployBlog, keepSaving, setUp, signIn } from '../../harness/wordpress.ts';
 
@@ -47,7 +46,7 @@ describe('an unmodified WordPress, while the primary of its database is moved', 
       await waitForCopies(b1, settleMs);
       const primary = await primaryOn(b1);
       const at = nodes.findIndex(({ name }) => name === primary);
-      await muster(b1, 'db', 'switchover', nodes[(at + 1) % nodes.length]?.name ?? '');
+      await switchOver(b1, nodes[(at + 1) % nodes.length]?.name ?? '', settleMs);
     }
     const { count, title, errors, longestMs } = await saves.stop();
     process.stderr.write(`wordpress: ${count} saves, the slowest in ${longestMs} ms\n`);
