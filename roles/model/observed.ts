@@ -141,3 +141,9 @@ export const nothingObserved: Observed = {
   loaded: {},
   answers: {},
 };
+
+/** What the program of a question printed. Undefined unless it succeeded. */
+export function outputOf({ answers }: Observed, question: string): string | undefined {
+  const answer = answers[question];
+  return answer?.ok === true && answer.status === 0 ? answer.text : undefined;
+}

@@ -1,5 +1,5 @@
 import type { NodeId } from '../model/node.ts';
-import type { Kept, Observed, Question, Wants } from '../model/observed.ts';
+import { type Kept, type Observed, outputOf, type Question, type Wants } from '../model/observed.ts';
 import { paths } from '../model/paths.ts';
 import type { ServiceSpec } from '../model/service.ts';
 import { filesPath, volumeName } from '../model/storage.ts';
@@ -155,12 +155,6 @@ function settled(view: View): boolean {
   const wanted = rowOf(view.storage?.bricks ?? []);
   const present = carriersOf(view, 'storage').filter(({ verdict }) => verdict === 'alive');
   return present.every(({ facts }) => facts?.details?.storage?.['row'] === wanted);
-}
-
-/** What the program of a question printed. Undefined unless it succeeded. */
-function outputOf({ answers }: Observed, question: string): string | undefined {
-  const answer = answers[question];
-  return answer?.ok === true && answer.status === 0 ? answer.text : undefined;
 }
 
 /** `absent`: the folder of the files does not exist. */

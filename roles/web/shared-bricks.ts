@@ -1,5 +1,5 @@
 import { listen } from '../model/listen.ts';
-import type { Observed, Question } from '../model/observed.ts';
+import { type Observed, outputOf, type Question } from '../model/observed.ts';
 import { paths } from '../model/paths.ts';
 import type { CommandStep } from '../model/step.ts';
 import type { NodeView, View } from '../model/view.ts';
@@ -38,19 +38,12 @@ export const brickQuestions: Readonly<Record<string, Question>> = {
   },
 };
 
-function outputOf({ answers }: Observed, question: string): string {
-  const answer = answers[question];
-  return answer?.ok === true && answer.status === 0 ? answer.text : '';
-}
-
 /** Reads lines such as `0 0 10.0.0.2:49150 10.0.0.1:49154 cgroup:/system.slice/muster-shared.service`. */
 function connectedAddresses(observed: Observed): readonly string[] {
-  return outputOf(observed, 'bricks')
-    .split('\n')
-    .flatMap((line) => {
-      const [, , , peer = '', unit = ''] = line.trim().split(/\s+/);
-      return unit.endsWith(`/${sharedClient.unit}`) ? [peer.replace(/:\d+$/, '')] : [];
-    });
+  return (outputOf(observed, 'bricks') ?? '').split('\n').flatMap((line) => {
+    const [, , , peer = '', unit = ''] = line.trim().split(/\s+/);
+    return unit.endsWith(`/${sharedClient.unit}`) ? [peer.replace(/:\d+$/, '')] : [];
+  });
 }
 
 function servesBrick({ verdict, facts }: NodeView): boolean {
@@ -79,7 +72,7 @@ export function lostBricks(view: View, observed: Observed): readonly string[] {
 /** Records since when the client lacks a connection, and deletes that record when it has all. */
 export function markLostBricks(view: View, observed: Observed): CommandStep[] {
   const names = unconnected(view, observed);
-  const isMarked = outputOf(observed, 'brick-lost') !== '';
+  const isMarked = (outputOf(observed, 'brick-lost') ?? '') !== '';
   if (names.length === 0) return isMarked ? [unmarkLostBricks('no connection is missing now')] : [];
   if (isMarked) return [];
   const why = `the mount of the common files has no connection to ${names.join(', ')} yet`;

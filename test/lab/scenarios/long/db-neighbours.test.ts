@@ -7,6 +7,7 @@ import { openServer, queryServer } from '../../harness/db-servers.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { clusterOf } from '../../harness/join.ts';
 import { muster } from '../../harness/operator.ts';
+import { switchOver } from '../../harness/primary.ts';
 
 // What one application can do with its database must not harm replicas, backups, and the other applications.
 
@@ -40,11 +41,6 @@ const until = (machine: LabMachine, query: string): Promise<unknown> =>
   eventually(`${machine.name} has a row for ${query}`, async () => (await queryServer(machine, query))[0], {
     deadlineMs: settleMs,
   });
-
-async function movePrimary(name: string): Promise<void> {
-  const move = (): Promise<unknown> => muster(b1, 'db', 'switchover', name);
-  await eventually(`${name} has caught up and is the primary`, move, { deadlineMs: settleMs });
-}
 
 /** Restores the database of the next full second, and replaces the live one. Returns what the command prints. */
 async function restoreAndReplace(): Promise<string> {
@@ -87,8 +83,8 @@ test.each([
 });
 
 test('a copy of a replica that has prepared transactions ahead of their turn can be restored', async () => {
-  await movePrimary('b2');
-  onTestFinished(() => movePrimary('b1'));
+  await switchOver(b1, 'b2', settleMs);
+  onTestFinished(() => switchOver(b1, 'b1', settleMs));
   expect((await (await clientOf(b1)).backups()).node).toBe('b1');
   const writer = await sessionOn(
     b2,
