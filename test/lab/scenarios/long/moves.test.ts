@@ -8,7 +8,8 @@ import { eventually, type Lab, type LabMachine, openLab } from '../../harness/in
 import { clusterOf } from '../../harness/join.ts';
 import { putSlowPage, startVisitors, vip, workersForVisitors } from '../../harness/visitors.ts';
 
-const settleMs = 120_000;
+/** A client of GlusterFS may give up a brick. muster mounts again within four minutes, and the repair needs one more. */
+const settleMs = 360_000;
 /** A node that is wrongly suspected changes its state within a few heartbeats. This is a hundred of them. */
 const watchMs = 30_000;
 const lookMs = 500;
