@@ -17,10 +17,17 @@ async function moveToDisk(machine: LabMachine, folder: string, place: string): P
   ]);
 }
 
-/** Fills the own disk of a machine, except for 4 MB. Deleting `/srv/full` ends this. */
+/**
+ * Fills the own disk of a machine, except for 4 MB. Deleting `/srv/full` ends this. The file grows in steps, because XFS may
+ * refuse the free space that it reports: on Linux 7.3, it keeps about 35 MB of an 8 GiB disk back as the disk fills up.
+ */
 export async function fillDisk(machine: LabMachine): Promise<void> {
-  const fill = 'fallocate -l $(($(df --output=avail -B1 /srv | tail -1) - 4000000)) /srv/full';
-  await machine.exec(['sh', '-c', fill]);
+  const fill = `size=0
+    while step=$((($(df --output=avail -B1 /srv | tail -1) - 4000000) / 3)); [ "$step" -gt 65536 ]; do
+      fallocate -o "$size" -l "$step" /srv/full
+      size=$((size + step))
+    done`;
+  await machine.exec(['sh', '-ec', fill]);
 }
 
 /**
