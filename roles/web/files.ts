@@ -14,6 +14,7 @@ import * as services from './service.ts';
 import type { WebSettings } from './settings.ts';
 import { apacheThreads, opcacheMiB, phpWorkers } from './sizing.ts';
 import { apacheConfig, defaultSite, fpmPool, phpIni } from './templates.ts';
+import { afterDataAccess } from './unit-order.ts';
 
 /** Assumed while the hardware of a node is not known: a small machine. */
 const unknownHardware = { cores: 1, memoryMiB: 512, init: 'none' as const };
@@ -32,7 +33,10 @@ export function filesOf(view: View, settings: WebSettings): FileSpec[] {
     hardware.init === 'systemd'
       ? [
           // Applications must not read the logs of others.
-          restartDropIn('web', apache, { service: makesLogFolder(services.logFolder, '0750') }),
+          restartDropIn('web', apache, {
+            unit: [afterDataAccess],
+            service: makesLogFolder(services.logFolder, '0750'),
+          }),
           restartDropIn('web', fpm, {
             service: [`RuntimeDirectory=${services.fpmRuntimeDirectory}`],
             withoutMemory: 'application',

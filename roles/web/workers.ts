@@ -25,6 +25,7 @@ import {
   workerPrefix,
 } from './http-workers.ts';
 import { applicationsOf, type Site } from './sites.ts';
+import { afterDataAccess } from './unit-order.ts';
 
 /** A worker of an application on this node. */
 export interface Worker {
@@ -211,6 +212,7 @@ function unitText(worker: Worker): string {
     ownedBy('web'),
     '[Unit]',
     `Description=muster: ${label}`,
+    afterDataAccess,
     'StartLimitIntervalSec=0',
     '',
     '[Service]',
