@@ -5,7 +5,7 @@ import { eventually } from './eventually.ts';
 import type { LabMachine } from './machine.ts';
 
 /** The latest decisions that this machine knows. */
-const decisionsOn = async (machine: LabMachine): Promise<DecisionSet> =>
+export const decisionsOn = async (machine: LabMachine): Promise<DecisionSet> =>
   decode(Snapshot.parse(JSON.parse(await machine.readFile(paths.decisions))));
 
 /** The name of the node that makes the decisions. Undefined while there is none, as far as this machine knows. */

@@ -1,10 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { certifyKey } from '../../../../agent/host/certificates.ts';
 import { requestText } from '../../../../coordinator/protocol/http.ts';
-import { type DecisionSet, decode } from '../../../../coordinator/store/codec.ts';
 import { listen } from '../../../../roles/model/listen.ts';
 import { paths } from '../../../../roles/model/paths.ts';
-import { Snapshot } from '../../../../roles/model/ports.ts';
 import { certificateKey } from '../../../support/certificate-key.ts';
 import { allHealthy, type StatusCheck, waitForStatus } from '../../harness/agreement.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
@@ -12,15 +10,11 @@ import { clusterOf, join, tokenOn } from '../../harness/join.ts';
 import { waitForCopies } from '../../harness/missing.ts';
 import { muster } from '../../harness/operator.ts';
 import { putSlowPage, startVisitors, vip, workersForVisitors } from '../../harness/visitors.ts';
+import { decisionsOn } from '../../harness/voters.ts';
 
 const settleMs = 240_000;
 /** A node that is off is dead after a minute. Until then the new authority waits for it. */
 const replacedMs = 180_000;
-
-/** The decisions, as this machine knows them. */
-async function decisionsOn(machine: LabMachine): Promise<DecisionSet> {
-  return decode(Snapshot.parse(JSON.parse(await machine.readFile(paths.decisions))));
-}
 
 /** b2 and b3 serve alone. The copy of the common files on b1 lacks changes while b1 is off, so storage is not complete. */
 const twoServe: StatusCheck = (nodes) => {

@@ -1,13 +1,13 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { NodeStatus } from '../../../../coordinator/protocol/cluster.ts';
-import { paths } from '../../../../roles/model/paths.ts';
 import { NETWORK_START } from '../../core/address.ts';
 import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
 import { eventsOf, statusOf } from '../../harness/cluster.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { clusterOf } from '../../harness/join.ts';
 import { putSlowPage, startVisitors, vip, workersForVisitors } from '../../harness/visitors.ts';
+import { decisionsOn } from '../../harness/voters.ts';
 
 /** A client of GlusterFS may give up a brick. muster mounts again within four minutes, and the repair needs one more. */
 const settleMs = 360_000;
@@ -145,14 +145,14 @@ describe('changed addresses and a copied machine', () => {
 
   test('a copy of b3 does not join the cluster, both report the duplicate identity, and no state changes', async () => {
     const [b1, b3, copy] = [lab.machine('b1'), lab.machine('b3'), lab.machine('b4')];
-    const { address } = (await statusOf(b3)).nodes.find(({ self }) => self) ?? { address: '' };
+    const { nodes } = await statusOf(b3);
+    const { address } = nodes.find(({ self }) => self) ?? { address: '' };
     // The copy asks for the original at the addresses in its decisions. These follow a change some seconds after gossip.
-    const addresses = (await statusOf(b3)).nodes.map((node) => node.address);
     await eventually(
       'b3 has saved the present addresses',
       async () => {
-        const decisions = await b3.readFile(paths.decisions);
-        return addresses.every((one) => decisions.includes(one)) || undefined;
+        const saved = new Set((await decisionsOn(b3)).nodes.map((node) => node.address));
+        return nodes.every((node) => saved.has(node.address)) || undefined;
       },
       { deadlineMs: settleMs },
     );
