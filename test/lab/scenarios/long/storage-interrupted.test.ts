@@ -8,6 +8,7 @@ import { eventually, type Lab, type LabMachine, openLab } from '../../harness/in
 import { clusterOf, joinAll, lineFor, runLine, tokenOn } from '../../harness/join.ts';
 import { waitForCopies } from '../../harness/missing.ts';
 import { muster } from '../../harness/operator.ts';
+import { waitForVoters } from '../../harness/voters.ts';
 
 const uploads = '/var/lib/muster/shared/uploads';
 const brickPorts = '49152-49154';
@@ -141,6 +142,8 @@ test.for([
   await using lab = await openLab({ machines: 4 });
   const [b1, b2, b3, b4] = [lab.machine('b1'), lab.machine('b2'), lab.machine('b3'), lab.machine('b4')];
   await withOneCopy(lab);
+  // Only three voters can decide without b1.
+  await waitForVoters([b1, b2, b3], settleMs);
   await begin(b1);
   await b1.kill();
   await waitForStatus([b2, b3], (nodes) => nodes.some(({ verdict }) => verdict === 'dead'), settleMs);
