@@ -92,8 +92,10 @@ export function reconnectShared(view: View, observed: Observed): Step[] {
   return [{ ...restart, service: sharedClient, fingerprint, why }];
 }
 
+/** A node that is chosen for a brick and reports that it has none yet does not count. */
 function mostBricksWork({ nodes, storage }: View): boolean {
-  const bricks = storage?.bricks ?? [];
+  const waiting = nodes.filter(({ facts }) => (facts?.details?.storage?.['part'] ?? 'held') !== 'held');
+  const bricks = (storage?.bricks ?? []).filter((id) => !waiting.some(({ record }) => record.id === id));
   const working = nodes.filter(({ record, verdict, facts }) => {
     const state = facts?.health.storage?.state;
     return bricks.includes(record.id) && verdict === 'alive' && state !== undefined && state !== 'failing';

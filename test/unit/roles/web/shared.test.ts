@@ -191,6 +191,28 @@ describe('the mount of the common files', () => {
     );
   });
 
+  it.each([
+    { first: 'alive', restarts: true },
+    { first: 'unreachable', restarts: false },
+  ] as const)(
+    'is made again, or not: the only brick is $first, and two are chosen',
+    ({ first, restarts }) => {
+      const nodes = [1, 2, 3].map((ordinal): NodeView => {
+        const health = { storage: { state: ordinal === 1 ? 'ready' : 'starting', reason: '' } } as const;
+        const storage = { volume: 'started', part: ordinal === 1 ? 'held' : 'free' };
+        const verdict = ordinal === 1 ? first : 'alive';
+        return nodeOf({ ordinal, verdict, health, details: { storage, web: { shared: 'silent' } } });
+      });
+      const storage = { ...volume, bricks: nodes.map(({ record }) => record.id) };
+      const trouble = 'Transport endpoint is not connected';
+      const text = JSON.stringify({ source: 'n.muster:muster', type: 'fuse.glusterfs', trouble });
+      const answers = { shared: { ok: true, status: mountStatus.refuses, text } } as const;
+      expect(reconnectShared({ ...started, nodes, storage }, { ...settled, answers })).toHaveLength(
+        restarts ? 1 : 0,
+      );
+    },
+  );
+
   it('stays if the volume is stopped, or if other nodes store it', () => {
     expect(actions(view(volume), settled)).toEqual([]);
     const moved = view({ ...volume, bricks: [b1] }, { started: true });
