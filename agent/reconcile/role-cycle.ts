@@ -13,7 +13,8 @@ import { readReleaseRecord } from '../upgrade/release-record.ts';
 import { type ExecuteParts, execute } from './execute.ts';
 import { observe } from './observe.ts';
 import { Answers, KeptAnswers } from './questions.ts';
-import { errorEvent, restartEvents, stepEvent } from './sentences.ts';
+import { Restarts } from './restarts.ts';
+import { errorEvent, stepEvent } from './sentences.ts';
 
 /** What a role plans for, without what was observed on this machine. */
 type Situation = Omit<RoleInput<unknown>, 'observed'>;
@@ -41,6 +42,7 @@ export class RoleCycle {
   /** What the last cycle reported, as a text to compare. Undefined if the role was not ready or had something to do. */
   #settled: string | undefined;
   readonly #problems: Problems;
+  readonly #restarts: Restarts;
 
   /** `wake`: called when an answer arrives that a cycle did not wait for. */
   constructor(role: Role, parts: ExecuteParts, journal: Journal, wake: () => void = () => undefined) {
@@ -48,6 +50,7 @@ export class RoleCycle {
     this.#parts = parts;
     this.#journal = journal;
     this.#problems = new Problems(journal);
+    this.#restarts = new Restarts(role.name, parts.clock);
     this.#kept = new KeptAnswers(parts);
     this.#answers = new Answers(this.#kept, parts.clock, wake);
   }
@@ -155,7 +158,7 @@ export class RoleCycle {
   async #look({ view, settings }: Situation, own = false): Promise<RoleInput<unknown>> {
     const observed = await observe(this.#parts, this.#role.wants({ view, settings }), this.#answers);
     const services = this.#role.services({ view, settings });
-    const restarts = own ? [] : restartEvents(this.#role.name, services, this.#before, observed);
+    const restarts = own ? [] : this.#restarts.between(services, this.#before, observed);
     for (const restart of restarts) await this.#journal.tell(restart);
     this.#before = observed;
     return { view, settings, observed };

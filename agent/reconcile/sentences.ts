@@ -1,8 +1,6 @@
 import type { MusterError } from '../../roles/model/errors.ts';
 import type { NewEvent } from '../../roles/model/event.ts';
 import type { RoleName } from '../../roles/model/node.ts';
-import type { Observed } from '../../roles/model/observed.ts';
-import type { ServiceSpec } from '../../roles/model/service.ts';
 import type { Step } from '../../roles/model/step.ts';
 
 /** What a step does, in words. "muster plan" shows it, and the step's event begins with it. */
@@ -60,33 +58,4 @@ export function stepEvent(role: RoleName, step: Step): NewEvent {
     id: `${role}.${step.id}`,
     sentence: `${whatOf(step)}: ${step.why}`,
   };
-}
-
-/**
- * Restarts that muster did not make. Usually the service manager made them, within a moment. A start by muster has
- * its own step.
- */
-export function restartEvents(
-  role: RoleName,
-  services: readonly ServiceSpec[],
-  before: Observed,
-  now: Observed,
-): NewEvent[] {
-  return services.flatMap((service): NewEvent[] => {
-    const former = before.services[service.unit]?.invocation;
-    const present = now.services[service.unit];
-    if (former === undefined || present?.invocation === undefined || former === present.invocation) return [];
-    const ended = present.ended === undefined ? '' : ` (${present.ended})`;
-    if (isRestarting(present) && isRestarting(before.services[service.unit])) {
-      const sentence = `${service.label} ended${ended} before it was ready; its service manager tries again`;
-      return [{ kind: 'error', role, id: `${role}.service-not-started`, sentence }];
-    }
-    const sentence = `${service.label} ended${ended}; its service manager restarted it`;
-    return [{ kind: 'healed', role, id: `${role}.service-recovered`, sentence }];
-  });
-}
-
-/** Whether a service has ended, and does not run again yet. One that starts for the first time has not ended. */
-function isRestarting(state: Observed['services'][string] | undefined): boolean {
-  return state?.ended !== undefined && state.active !== 'active';
 }

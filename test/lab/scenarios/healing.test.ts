@@ -114,6 +114,18 @@ describe('one machine repairs itself', () => {
     await eventually('the page is served', serves, { deadlineMs: 120_000 });
   });
 
+  test('a service that ends again and again: one event replaces the further ones', async () => {
+    const after = await newest();
+    const isTold = async (): Promise<boolean> => {
+      await shell('pkill -9 apache2');
+      const events = await eventsOf(b1);
+      return events.some(({ sequence, id }) => sequence > after && id === 'web.service-keeps-ending');
+    };
+    await eventually('the series is reported', isTold, { deadlineMs: 120_000, everyMs: 500 });
+    await eventually('the page is served', serves, { deadlineMs: 120_000 });
+    await waitUntilHealthy(b1, healDeadlineMs);
+  });
+
   test('the agent is killed, then stopped: no request fails', async () => {
     const load = startVisits();
     await shell('systemctl kill -s KILL muster');
