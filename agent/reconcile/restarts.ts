@@ -2,15 +2,13 @@ import type { NewEvent } from '../../roles/model/event.ts';
 import type { RoleName } from '../../roles/model/node.ts';
 import type { Observed } from '../../roles/model/observed.ts';
 import type { Clock } from '../../roles/model/ports.ts';
-import type { ServiceSpec } from '../../roles/model/service.ts';
+import type { ServiceSpec, ServiceState } from '../../roles/model/service.ts';
 
 /** A service that ends every second would push all other events out of the journal within an hour. */
 const mostListed = 10;
 
 /** A series of restarts is over after this time without one. The sentences below name it. */
 const quietMs = 60_000;
-
-type ServiceState = Observed['services'][string];
 
 /**
  * The events of the restarts that muster did not make. Usually the service manager made them, within a moment. A start by

@@ -39,6 +39,10 @@ const nothing: Answer = { ok: true, status: mountStatus.absent, text: '' };
 const mounted = (status: number, type = 'fuse.glusterfs'): Answer => {
   return { ok: true, status, text: JSON.stringify({ source: 'n.muster:muster', type }) };
 };
+const refusing = (trouble = 'Transport endpoint is not connected'): Answer => {
+  const text = JSON.stringify({ source: 'n.muster:muster', type: 'fuse.glusterfs', trouble });
+  return { ok: true, status: mountStatus.refuses, text };
+};
 const at = (shared: Answer): Observed => ({ ...nothingObserved, answers: { shared } });
 const actions = (seen: View, observed: Observed): string[] =>
   planShared(seen, observed).map((step) => {
@@ -175,15 +179,13 @@ describe('the mount of the common files', () => {
     { when: 'the files are read-only', trouble: 'Read-only file system', restarts: false },
   ])('is made again, or not: $when', (sketch) => {
     const { before = 'silent', storage = 'ready', restarts } = sketch;
-    const { trouble = 'Transport endpoint is not connected' } = sketch;
     const [other, self] = [1, 2].map((ordinal) => {
       const health = { storage: { state: ordinal === 1 ? storage : 'ready', reason: '' } };
       const details = { storage: { volume: 'started' }, web: { shared: before } };
       return nodeOf({ ordinal, health, details });
     });
     const nodes = [other, self].filter((node) => node !== undefined);
-    const text = JSON.stringify({ source: 'n.muster:muster', type: 'fuse.glusterfs', trouble });
-    const answers = { shared: { ok: true, status: mountStatus.refuses, text } } as const;
+    const answers = { shared: refusing(sketch.trouble) };
     const expected = restarts ? ['restart muster-shared.service'] : [];
     const steps = reconnectShared({ ...started, nodes }, { ...settled, answers });
     expect(steps.map((step) => step.kind === 'service' && `${step.action} ${step.service.unit}`)).toEqual(
@@ -204,9 +206,7 @@ describe('the mount of the common files', () => {
         return nodeOf({ ordinal, verdict, health, details: { storage, web: { shared: 'silent' } } });
       });
       const storage = { ...volume, bricks: nodes.map(({ record }) => record.id) };
-      const trouble = 'Transport endpoint is not connected';
-      const text = JSON.stringify({ source: 'n.muster:muster', type: 'fuse.glusterfs', trouble });
-      const answers = { shared: { ok: true, status: mountStatus.refuses, text } } as const;
+      const answers = { shared: refusing() };
       expect(reconnectShared({ ...started, nodes, storage }, { ...settled, answers })).toHaveLength(
         restarts ? 1 : 0,
       );
