@@ -100,6 +100,8 @@ async function serve(parts: ExecuteParts, step: ServiceStep): Promise<Outcome> {
   const { services, manifest } = parts;
   const { service, action } = step;
   if (action === 'enable') await manifest.recordService(service.unit);
+  if (await isStartedMeanwhile(parts, step))
+    return { done: false, deferred: `${service.label} has started meanwhile, and is checked again` };
   // A repair may not help, and must not interrupt the service again and again.
   if (action === 'start' || (action === 'restart' && step.tells === 'healed')) {
     const waitMs = parts.backOff.waitMs(service.unit);
@@ -114,6 +116,19 @@ async function serve(parts: ExecuteParts, step: ServiceStep): Promise<Outcome> {
   if (action === 'stop' || action === 'kill') await manifest.setLoaded(service.unit, undefined);
   if (action === 'start' || action === 'restart') await parts.onStarted(service);
   return done;
+}
+
+/**
+ * Whether something else has started the service since it was observed, as systemd does during a boot. It may then have read
+ * its former files. A start would do nothing, and the new files would count as loaded.
+ */
+async function isStartedMeanwhile(
+  { services, manifest }: ExecuteParts,
+  { action, service, fingerprint }: ServiceStep,
+): Promise<boolean> {
+  if (action !== 'start' || manifest.entries().loaded[service.unit] === fingerprint) return false;
+  const { active } = await services.state(service);
+  return active === 'active' || active === 'activating';
 }
 
 /** No request is sent. The facts of the other nodes say what they have in force, and a new fact wakes the cycle. */

@@ -138,7 +138,7 @@ export function ensureService(
     steps.push(step('start', `${label} was not running`));
   } else if (
     observed.loaded[service.unit] !== wanted ||
-    files.some((file) => drifted(observed, service, file))
+    files.some((file) => mayHaveReadOther(observed, service, file))
   ) {
     steps.push(step(change, `${label} must load its changed files`));
   }
@@ -152,10 +152,15 @@ export function serviceFingerprint(service: ServiceSpec, files: readonly FileSpe
   return fingerprint([definition, own.map((file) => [file.path, file.reloadKey ?? sourceOf(file.content)])]);
 }
 
-/** Whether the file was changed outside muster. The service may have loaded the change since. */
-function drifted(observed: Observed, service: ServiceSpec, file: FileSpec): boolean {
+/**
+ * Whether the service may have loaded another content, whatever its fingerprint says. Either the file was changed outside
+ * muster, or muster changes it back: the machine may have started with a content whose reload was never recorded.
+ */
+function mayHaveReadOther(observed: Observed, service: ServiceSpec, file: FileSpec): boolean {
   const written = observed.written[file.path];
-  return file.unit === service.unit && written !== undefined && observed.files[file.path]?.sha256 !== written;
+  if (file.unit !== service.unit || written === undefined) return false;
+  const isReplaced = file.reloadKey === undefined && written !== hashOf(observed, file);
+  return isReplaced || observed.files[file.path]?.sha256 !== written;
 }
 
 /**

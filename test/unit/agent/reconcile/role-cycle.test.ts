@@ -4,6 +4,7 @@ import type { Health } from '../../../../roles/model/facts.ts';
 import type { Question } from '../../../../roles/model/observed.ts';
 import type { View } from '../../../../roles/model/view.ts';
 import { web } from '../../../../roles/web/index.ts';
+import { apache } from '../../../../roles/web/service.ts';
 import { WebSettings } from '../../../../roles/web/settings.ts';
 import { eventsIn, type FakeMachine, fakeMachine } from '../../../support/machine.ts';
 import { viewOf } from '../../../support/sketches.ts';
@@ -73,6 +74,32 @@ describe('a cycle', () => {
     expect(second?.sentence).toContain('Syntax error on line 7');
     expect(eventsIn(machine.journal).filter((line) => line.startsWith('error:'))).toHaveLength(1);
     expect(await machine.files.list('/run/muster/candidate')).toEqual([]);
+  });
+
+  it('reloads a service that systemd starts with its former files during the cycle', async () => {
+    const { machine, cycle } = await settled();
+    await machine.clock.advance(10_000);
+    await machine.services.stop(apache);
+    machine.commands.script('/usr/sbin/apache2', async () => {
+      await machine.services.start(apache);
+      return {};
+    });
+    const other = { ...settings, requestTimeoutSeconds: 5 };
+    await cycle.run(() => ({ view, settings: other }), ignore);
+    await cycle.run(() => ({ view, settings: other }), ignore);
+    expect(machine.services.calls).toContain('reload apache2.service');
+  });
+
+  it('reloads a service that may have read a file which is changed back', async () => {
+    const { machine, cycle } = await settled();
+    // As after a power loss between the write and the reload: the machine starts with the new file.
+    machine.services.failures.set('reload apache2.service', 'the power is lost');
+    await cycle.run(() => ({ view, settings: { ...settings, requestTimeoutSeconds: 5 } }), ignore);
+    machine.services.failures.clear();
+    await machine.services.start(apache);
+    machine.services.calls.length = 0;
+    await cycle.run(() => ({ view, settings }), ignore);
+    expect(machine.services.calls).toContain('reload apache2.service');
   });
 
   it('starts a crashed service and records the reason', async () => {
