@@ -22,7 +22,9 @@ beforeAll(async () => {
   successors = all.filter(({ name }) => twoVoters.has(name));
   former = all.filter((machine) => !successors.includes(machine));
   const places = { balancer: namesOf(former) };
-  await moveRoles(all, places, settleMs);
+  // The only cache stays reachable. Otherwise its node could be replaced a moment before the other balancer, which then
+  // keeps its role, as nodes do that fail together (coordinator/decide/lost-nodes.ts).
+  await moveRoles(all, { ...places, cache: namesOf(successors).slice(-1) }, settleMs);
   await releaseRoles(all, places);
   await waitForNoBalancer(successors, settleMs);
 });
