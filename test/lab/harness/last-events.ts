@@ -7,6 +7,9 @@ import { needLeader } from '../machine/leader.ts';
 /** For each machine. The cause of a failure is rarely older. */
 const maxEvents = 25;
 
+/** For each subject, such as `storage`, so that a busy subject does not hide the others. */
+const maxOfSubject = 5;
+
 const EventLine = z.object({
   at: z.string(),
   kind: z.string(),
@@ -16,11 +19,16 @@ const EventLine = z.object({
 
 const eventsOf = async (name: string): Promise<string[]> => {
   const journal = `/proc/${await needLeader(name)}/root/var/lib/muster/journal.ndjson`;
-  const lines = (await readFile(journal, 'utf8')).trim().split('\n').slice(-maxEvents);
-  return lines.map((line) => {
-    const { at, kind, id, sentence } = EventLine.parse(JSON.parse(line));
-    return `${name} ${at} ${kind} ${id}: ${sentence}`;
-  });
+  const lines = (await readFile(journal, 'utf8')).trim().split('\n');
+  const events = lines.map((line) => EventLine.parse(JSON.parse(line)));
+  const subjects = [...Map.groupBy(events, ({ id }) => id.split('.')[0]).values()];
+  const shown = new Set([
+    ...events.slice(-maxEvents),
+    ...subjects.flatMap((some) => some.slice(-maxOfSubject)),
+  ]);
+  return events
+    .filter((event) => shown.has(event))
+    .map(({ at, kind, id, sentence }) => `${name} ${at} ${kind} ${id}: ${sentence}`);
 };
 
 /** For each application. A load counts only the status of a failed request; these lines say why it failed. */
