@@ -11,12 +11,13 @@ import { mountSeen } from '../model/mount.ts';
 import type { Observed } from '../model/observed.ts';
 import { paths } from '../model/paths.ts';
 import type { Step } from '../model/step.ts';
-import { copies, interimCopies, type StorageView } from '../model/storage.ts';
+import { copies, type StorageView } from '../model/storage.ts';
 import { selfOf, type View } from '../model/view.ts';
 import type { RoleInput } from '../role.ts';
 import * as commands from './commands.ts';
 import { configOf, markFile } from './files.ts';
 import { disableGeoReplication } from './geo-replication.ts';
+import { hasMissedChange, lowerVersion } from './missed-change.ts';
 import { endNfs, nfsServer, planNfs, usedByNfs } from './nfs.ts';
 import {
   brickSeen,
@@ -189,17 +190,10 @@ function keepBrick(view: View, observed: Observed): Step[] {
  * Restarts glusterd if it has missed a change that all other nodes have. At its start, it learns the change from
  * them.
  */
-function catchUp(view: View, { bricks }: StorageView, observed: Observed): Step[] {
-  const volume = ownVolume(observed);
-  if (volume === 'unknown' || volume === 'absent' || volume.bricks.includes(view.self)) return [];
-  const others = view.nodes.filter(({ record }) => bricks.includes(record.id) && record.id !== view.self);
-  const missed = [bricks, bricks.slice(0, interimCopies)].some(
-    (row) =>
-      row.includes(view.self) &&
-      others.length > 0 &&
-      others.every(({ facts }) => facts?.details?.storage?.['row'] === rowOf(row)),
-  );
-  return missed ? [restartGlusterd(view, 'it missed a change that the other nodes have')] : [];
+function catchUp(view: View, decision: StorageView, observed: Observed): Step[] {
+  if (!hasMissedChange(view, decision, observed)) return [];
+  const why = 'it missed a change that the other nodes have';
+  return [...lowerVersion(view, decision, observed), restartGlusterd(view, why)];
 }
 
 function restartGlusterd(view: View, why: string): Step {

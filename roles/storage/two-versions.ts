@@ -8,7 +8,7 @@ import { volumeName } from '../model/storage.ts';
 import { carriersOf, type NodeView, selfOf, type View } from '../model/view.ts';
 import { command, gluster, shortTimeoutMs } from './commands.ts';
 import { glusterdFolder, ownVolume, sentName, sentPath, writtenPath } from './observed.ts';
-import { poolSeen, raiseVersion, versionIn } from './volume.ts';
+import { poolSeen, raiseVersion, reportedVersion, versionIn } from './volume.ts';
 
 /**
  * Lets GlusterFS 10 (Debian 12) and 11 (Debian 13) share a volume. Two faults of 11.1 prevent this otherwise:
@@ -108,10 +108,6 @@ function laterNodes(view: View): readonly NodeView[] {
       hasLaterGluster(node, self) &&
       reportedVersion(node) < reportedVersion(self),
   );
-}
-
-function reportedVersion({ facts }: NodeView): number {
-  return Number(facts?.details?.storage?.['version'] ?? 0);
 }
 
 function tar(id: string, does: string, why: string, ...words: readonly string[]): CommandStep {

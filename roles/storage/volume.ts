@@ -47,6 +47,11 @@ export function versionIn(text: string | undefined): number {
   return Number(/^version=(\d+)$/m.exec(text ?? '')?.[1] ?? 0);
 }
 
+/** The version that a node reports. 0 without a report. */
+export function reportedVersion({ facts }: NodeView): number {
+  return Number(facts?.details?.storage?.['version'] ?? 0);
+}
+
 /** The expression of `sed` that gives a description with this version the next one. */
 export function raiseVersion(version: number): string {
   return `s/^version=.*/version=${String(version + 1)}/`;

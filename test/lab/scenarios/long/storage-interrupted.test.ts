@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { filesPath, volumeName } from '../../../../roles/model/storage.ts';
 import { glusterdFolder, writtenPath } from '../../../../roles/storage/observed.ts';
-import { writtenBricks } from '../../../../roles/storage/volume.ts';
+import { versionIn, writtenBricks } from '../../../../roles/storage/volume.ts';
 import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
 import { told } from '../../harness/cluster.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
@@ -105,6 +105,35 @@ test('empty copies accept no write without the first one, and a lost one is repl
   }
 });
 
+test('a server that has missed a new copy takes the description of the others', async () => {
+  await using lab = await openLab({ machines: 3 });
+  const [b1, b2, b3] = [lab.machine('b1'), lab.machine('b2'), lab.machine('b3')];
+  await withOneCopy(lab);
+  const missSecond = await rememberVolume(b1, 1);
+  const allowCopying = await beginSecondCopy(b1);
+  const missThird = await rememberVolume(b1, 2);
+  await waitForBricks(b2, 2);
+  const isSecond = (await b2.exec(['pgrep', '--exact', 'glusterfsd'], { reject: false })).exitCode === 0;
+  const [second, third] = isSecond ? [b2, b3] : [b3, b2];
+
+  // An interrupted change can leave files on a node without a brick. They are in the way of the third copy.
+  await third.exec(['install', '-D', '/etc/hostname', `${filesPath}/uploads/hostname`]);
+  await missSecond(third);
+  await allowCopying();
+  await waitForCopies(b1, settleMs);
+
+  await missThird(second);
+  await waitForBricks(second, 3);
+  await waitForStatus(lab.machines, allHealthy(3), settleMs);
+  await second.exec(['cp', '/etc/hostname', `${uploads}/new`]);
+  await waitForCopies(b1, settleMs);
+  for (const machine of lab.machines) {
+    await waitForPeers(machine, 2);
+    expect(await machine.readFile(`${filesPath}/uploads/hostname`)).toContain(b1.name);
+    expect(await machine.readFile(`${filesPath}/uploads/new`)).toContain(second.name);
+  }
+});
+
 test('a new machine is lost before the second copy, and another one gets its copy', async () => {
   await using lab = await openLab({ machines: 4 });
   const [b1, b2, b3, b4] = [lab.machine('b1'), lab.machine('b2'), lab.machine('b3'), lab.machine('b4')];
@@ -155,6 +184,36 @@ test.for([
   await b4.exec(['install', '-D', '/etc/hostname', `${uploads}/new`]);
   expect(await b3.readFile(`${uploads}/new`)).toContain(b4.name);
 });
+
+/** Waits until glusterd has saved a volume with this many bricks. */
+async function waitForBricks(machine: LabMachine, count: number): Promise<void> {
+  await eventually(
+    `${machine.name} has saved ${String(count)} bricks`,
+    async () => writtenBricks(await machine.readFile(writtenPath))?.length === count,
+    { deadlineMs: settleMs },
+  );
+}
+
+/**
+ * Reads the description of the volume when it has this many bricks. Returns what gives it to a server later, with the version
+ * that this server has then. A server is in this state if it has missed a change, but has counted it.
+ */
+async function rememberVolume(source: LabMachine, count: number): Promise<(to: LabMachine) => Promise<void>> {
+  await waitForBricks(source, count);
+  const former = await source.readFile(writtenPath);
+  return async (machine) => {
+    await waitForBricks(machine, count + 1);
+    const version = versionIn(await machine.readFile(writtenPath));
+    await machine.exec(['systemctl', 'stop', 'muster', 'glusterd']);
+    await machine.writeFile(writtenPath, former.replace(/^version=.*/m, `version=${String(version)}`));
+    // Without this file, glusterd writes the files for the clients again.
+    await machine.exec(['rm', `${glusterdFolder}/glusterd.upgrade`]);
+    await machine.exec(['systemctl', 'start', 'glusterd']);
+    await machine.exec(['systemctl', 'restart', 'muster-shared']);
+    expect(writtenBricks(await machine.readFile(writtenPath))).toHaveLength(count);
+    await machine.exec(['systemctl', 'start', 'muster']);
+  };
+}
 
 /** Waits until glusterd is connected to this many other servers. */
 async function waitForPeers(machine: LabMachine, count: number): Promise<void> {

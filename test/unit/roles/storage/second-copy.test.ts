@@ -82,11 +82,6 @@ describe('a volume with two of its three bricks', () => {
     ]);
   });
 
-  it('restarts the GlusterFS that missed its second brick', () => {
-    const view = seenBy(2, three, nodes);
-    expect(plan(view, running(view, { volume: info([b1]) }))).toMatchObject([{ id: 'glusterd-restarted' }]);
-  });
-
   it.each([
     { lost: b1, says: 'uploaded files are not available' },
     { lost: b2, says: 'stay available while b1 is up' },
