@@ -4,14 +4,17 @@ import type { Client } from '../client.ts';
 import { type NodePlan, type NodeProgress, nextStep, rolesNotReady, type UpgradeStep } from './steps.ts';
 import { awaitFinished, awaitHealthy, type Run, requireHealthy, runTask } from './wait.ts';
 
-/** Upgrades one node. Throws at the first problem. A node that this run drained then stays drained. */
-export async function upgradeNode(run: Run, plan: NodePlan): Promise<void> {
+/**
+ * Upgrades one node. Throws at the first problem. A node that this run drained then stays drained. `isLast`: no node follows.
+ */
+export async function upgradeNode(run: Run, plan: NodePlan, isLast: boolean): Promise<void> {
   const upgrade = new NodeUpgrade(run, plan);
   const { signal } = run.context;
   const onAbort = (): void => run.tell(`interrupted; a task that has begun continues${upgrade.leftover()}`);
   signal.addEventListener('abort', onAbort, { once: true });
   try {
     await upgrade.run();
+    if (!isLast) await upgrade.awaitWarm();
   } catch (error) {
     const leftover = upgrade.leftover();
     if (leftover !== '') run.tell(`not complete${leftover}`);
@@ -34,6 +37,7 @@ class NodeUpgrade {
   /** The roles of a node in the middle of an upgrade of Debian are down. It must finish in any case. */
   readonly #isUnfinished: boolean;
   #progress: Omit<NodeProgress, 'isPrimary'>;
+  #hasReturned = false;
 
   constructor(run: Run, { node, tasks, alone, unfinished = false }: NodePlan) {
     this.#run = run;
@@ -52,6 +56,16 @@ class NodeUpgrade {
   async run(): Promise<void> {
     if (!this.#isUnfinished) await requireHealthy(this.#run, this.#ignored);
     for (let step = await this.#next(); step !== 'end'; step = await this.#next()) await this.#do(step);
+  }
+
+  /**
+   * A node that returns gets its full share of the requests only after 10 s (`slowstart` in roles/balancer/backends.ts), and
+   * its caches are empty. Without this wait, the other nodes would do the work of two missing ones.
+   */
+  async awaitWarm(): Promise<void> {
+    if (!this.#hasReturned) return;
+    this.#run.tell('waiting: the next node follows when this one has its full share of the requests');
+    await awaitHealthy(this.#run, this.#ignored);
   }
 
   /** What the operator has to do if the upgrade ends now. */
@@ -81,6 +95,7 @@ class NodeUpgrade {
       case 'undrain':
         tell((await client.drainNode(this.#node.id, false)).sentence);
         this.#progress = { ...this.#progress, drained: false, drainedHere: false };
+        this.#hasReturned = true;
         return;
       case 'wait':
         await awaitHealthy(this.#run, this.#ignored);

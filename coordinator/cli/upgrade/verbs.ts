@@ -49,7 +49,7 @@ export async function upgrade(
     const tell = (sentence: string): void =>
       context.err.write(`${oneLine(one.node.name)}: ${oneLine(sentence)}\n`);
     if (release !== undefined && one.unfinished !== true) await requireOthersServe({ client }, one.node);
-    await upgradeNode({ context, client, tell }, one);
+    await upgradeNode({ context, client, tell }, one, one === plan.at(-1));
     if (one === plan[0] && plan.length > 1 && wish.canary > 0)
       await watchCanary({ context, client, tell }, wish.canary);
   }

@@ -44,6 +44,24 @@ test('a node is drained before its updates and its reboot, and takes requests ag
   expect([code, orders]).toEqual([0, tasks]);
 });
 
+test('a node serves requests for 20 s before the next one is drained', async () => {
+  const base = fakeClient({}, three);
+  let elapsedMs = 0;
+  const changesMs: number[] = [];
+  const drainNode: Client['drainNode'] = (node, drained) => {
+    changesMs.push(elapsedMs);
+    return base.drainNode(node, drained);
+  };
+  await muster('upgrade --reboot --yes', {
+    client: { ...base, ...upgradeAnswers(base.orders), drainNode },
+    operator: { pause: async (ms) => void (elapsedMs += ms) },
+    now: () => new Date(elapsedMs),
+  });
+  const [, firstBackMs = 0, secondDrainedMs = 0, secondBackMs] = changesMs;
+  expect(secondDrainedMs - firstBackMs).toBeGreaterThanOrEqual(20_000);
+  expect(secondBackMs).toBe(elapsedMs);
+});
+
 test('a node without updates is not drained', async () => {
   const done: UpgradeReport = {
     ...sampleUpgrade,
