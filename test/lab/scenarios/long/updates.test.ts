@@ -6,7 +6,7 @@ import { clusterOf } from '../../harness/join.ts';
 import { muster } from '../../harness/operator.ts';
 import { publishUpdates } from '../../harness/package-updates.ts';
 import { withReboots } from '../../harness/reboots.ts';
-import { putSlowPage, startVisitors, vip } from '../../harness/visitors.ts';
+import { putSlowPage, startVisitors, vip, workersForVisitors } from '../../harness/visitors.ts';
 import { waitForVoters } from '../../harness/voters.ts';
 
 const settleMs = 120_000;
@@ -44,7 +44,7 @@ describe("Debian's updates on three nodes under load", () => {
 
   beforeAll(async () => {
     lab = await openLab({ machines: 3 });
-    three = await clusterOf(lab, 3, { vip, limitTo: 'pages' });
+    three = await clusterOf(lab, 3, { vip, limitTo: 'pages', phpWorkers: workersForVisitors });
     for (const machine of three) await putSlowPage(machine);
     await waitForVoters(three, settleMs);
   });
