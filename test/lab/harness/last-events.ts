@@ -1,6 +1,7 @@
 import { glob, readFile } from 'node:fs/promises';
 import * as z from 'zod';
 
+import { jsonOf } from '../../../roles/model/text.ts';
 import { readState } from '../core/state.ts';
 import { needLeader } from '../machine/leader.ts';
 
@@ -20,7 +21,8 @@ const EventLine = z.object({
 const eventsOf = async (name: string): Promise<string[]> => {
   const journal = `/proc/${await needLeader(name)}/root/var/lib/muster/journal.ndjson`;
   const lines = (await readFile(journal, 'utf8')).trim().split('\n');
-  const events = lines.map((line) => EventLine.parse(JSON.parse(line)));
+  // A power loss can leave an incomplete line anywhere in the journal.
+  const events = lines.flatMap((line) => EventLine.safeParse(jsonOf(line)).data ?? []);
   const subjects = [...Map.groupBy(events, ({ id }) => id.split('.')[0]).values()];
   const shown = new Set([
     ...events.slice(-maxEvents),
