@@ -72,10 +72,24 @@ export async function importSeed(decisions: Decisions, snapshot: Snapshot): Prom
  * number. The copies of the former store are then older, whatever their revision. `changes`: other decisions that differ.
  */
 export function forNewStore(known: Snapshot, voter: NodeId, changes: Undecoded = {}): Snapshot {
-  const voters = { members: [voter], recovered: (decode(known).voters?.recovered ?? 0) + 1 };
+  const former = decode(known);
+  const voters = { members: [voter], recovered: (former.voters?.recovered ?? 0) + 1 };
   const { [signatureKey]: _, ...entries } = known.entries;
   const values = Object.entries(entries).map(([key, { value }]) => [key, value] as const);
-  return atStart({ ...Object.fromEntries(values), ...encode({ ...changes, voters }) });
+  return atStart({
+    ...Object.fromEntries(values),
+    ...encode({ ...withoutSafe(former), ...changes, voters }),
+  });
+}
+
+/**
+ * The decision on the database, without the mark that its ackers have all confirmed writes. The former store may have let
+ * the primary continue alone after this copy was made. So no replica takes over by itself until the primary reports again.
+ */
+function withoutSafe({ database }: DecisionSet): Undecoded {
+  if (database?.safe !== true) return {};
+  const { safe: _safe, epoch: _epoch, ...decision } = database;
+  return { database: decision };
 }
 
 /** The kinds of decisions that do not depend on the machines of a cluster. */

@@ -4,11 +4,14 @@ import { listen } from '../../../../roles/model/listen.ts';
 import { paths } from '../../../../roles/model/paths.ts';
 import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
 import { install, statusOf } from '../../harness/cluster.ts';
+import { serversSeenBy } from '../../harness/db-cluster.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { joinAll } from '../../harness/join.ts';
 import { type Ledger, startLedger } from '../../harness/ledger.ts';
 import { missingRows } from '../../harness/missing.ts';
 import { muster, powerOn } from '../../harness/operator.ts';
+import { moveRoles, placedAs } from '../../harness/places.ts';
+import { primaryOn } from '../../harness/primary.ts';
 import { recover, recoverMs } from '../../harness/recover.ts';
 import { deploySample, sampleHost } from '../../harness/sample.ts';
 import { vip } from '../../harness/visitors.ts';
@@ -135,6 +138,33 @@ describe('muster recover on one of three voters', () => {
       const { stdout } = await muster(machine, 'settings', 'show', '--json');
       expect(JSON.parse(stdout)).toMatchObject({ settings: { web: { workers: 5 } } });
     }
+    await expectNothingLost(ledger);
+  });
+
+  test('the only replica is cut off and gets a store of its own, while the primary writes alone: it does not take over', async () => {
+    const [b2, b3] = [lab.machine('b2'), lab.machine('b3')];
+    await moveRoles(three, { db: ['b1', 'b3'] }, settleMs);
+    await eventually(
+      'b3 has all confirmed writes, and is the only replica that acknowledges',
+      async () => {
+        const { decision } = await serversSeenBy(b3);
+        return decision?.safe === true && decision.ackers?.length === 1;
+      },
+      { deadlineMs: settleMs },
+    );
+    const ledger = startWriters();
+    for (const other of [b1, b2]) await b3.cut(other);
+    await recover(b3, [b1, b2], settleMs);
+    await pause(apartMs);
+    expect(await primaryOn(b3)).toBe('b1');
+    expect((await statusOf(b3)).risks.find(({ code }) => code === 'primary-lost')?.next).toContain(
+      'muster db promote b3',
+    );
+    for (const other of [b1, b2]) await b3.mend(other);
+    await waitForStatus(three, allHealthy(3), settleMs);
+    await waitForVoters(three, settleMs);
+    await muster(b1, 'role', 'set', 'b2', 'db');
+    await waitForStatus(three, placedAs({ db: ['b1', 'b2', 'b3'] }), settleMs);
     await expectNothingLost(ledger);
   });
 });

@@ -2,7 +2,13 @@ import { expect, test } from 'vitest';
 import { decode } from '../../../../coordinator/store/codec.ts';
 import { decisionsPrefix, keyOf } from '../../../../coordinator/store/keys.ts';
 import { MemoryDecisions } from '../../../../coordinator/store/memory.ts';
-import { forNewMachine, importSeed, positionOf, seedSnapshot } from '../../../../coordinator/store/seed.ts';
+import {
+  forNewMachine,
+  forNewStore,
+  importSeed,
+  positionOf,
+  seedSnapshot,
+} from '../../../../coordinator/store/seed.ts';
 import { FakeClock } from '../../../support/fake-clock.ts';
 import { nodeView } from '../../../support/sample-views.ts';
 
@@ -49,6 +55,13 @@ test.each([
   const entries = { ...seed.entries, [keyOf('cluster')]: { value, modRevision: 1 } };
   expect(positionOf(decode({ revision: 1, entries }))).toEqual({ generation, revision: 1 });
   expect(positionOf(decode(seed)).generation).toBe(0);
+});
+
+test('a new store keeps the primary and its ackers, but not the mark that the ackers have all confirmed writes', () => {
+  const [primary, acker] = [nodeView(1).record.id, nodeView(2).record.id];
+  const decision = { primary, since: '2026-01-01T00:00:00.000Z', ackers: [acker], term: 2 };
+  const known = seedSnapshot({ database: { ...decision, safe: true } });
+  expect(decode(forNewStore(known, acker)).database).toEqual({ ...decision, epoch: expect.any(Number) });
 });
 
 test('a new machine gets the decisions of a lost cluster, without those about its machines', () => {
