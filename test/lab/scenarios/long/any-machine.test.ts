@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
+import { allHealthy, namesWithRole, waitForStatus } from '../../harness/agreement.ts';
 import { statusOf } from '../../harness/cluster.ts';
 import { printFigure } from '../../harness/figure.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
@@ -9,7 +9,7 @@ import { waitForCopies } from '../../harness/missing.ts';
 import { betweenAll, muster, nodesSeenBy, powerOn } from '../../harness/operator.ts';
 import { fillDisk, useOwnDiskForDecisions } from '../../harness/own-disk.ts';
 import { moveRoles, type Places, releaseRoles, waitForNoBalancer } from '../../harness/places.ts';
-import { replacePrimary } from '../../harness/primary.ts';
+import { primaryOn, replacePrimary, switchOver } from '../../harness/primary.ts';
 import { recover } from '../../harness/recover.ts';
 import { deployMs, deploySample, putPages } from '../../harness/sample.ts';
 import { SampleVisitors } from '../../harness/sample-visitors.ts';
@@ -152,6 +152,17 @@ describe('five different machines, any of which may fail', () => {
     return { few: [third, other], many: without(third, other) };
   }
 
+  /** If the primary were cut off, these machines would replace it. After a recovery, an operator then chooses the data. */
+  async function movePrimaryTo(machines: readonly LabMachine[]): Promise<void> {
+    const databases = namesWithRole((await statusOf(b1)).nodes, 'db');
+    const names = machines.map(({ name }) => name).filter((name) => databases.includes(name));
+    const [target] = names;
+    if (target === undefined) throw new Error('none of these machines has the role db');
+    if (names.includes((await primaryOn(b1)) ?? '')) return;
+    await switchOver(b1, target, settleMs);
+    await untilHealthy();
+  }
+
   /**
    * A voter loses power, and an application is deployed on another node. This works only if both other voters have a
    * working store. Returns when the voter is back.
@@ -263,6 +274,7 @@ describe('five different machines, any of which may fail', () => {
 
   test('muster recover on two machines that are cut off: refused while a node hears the others, and one cluster afterwards', async () => {
     const { few, many } = await sides();
+    await movePrimaryTo(many);
     const [voter] = few;
     const lost = (await voters()).filter((machine) => machine !== voter);
     const visitors = new SampleVisitors();
