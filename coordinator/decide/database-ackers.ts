@@ -3,7 +3,13 @@ import { hearsNoAcker } from '../../roles/db/fence.ts';
 import { follows } from '../../roles/db/lag.ts';
 import { primaryOn } from '../../roles/db/missing-writes.ts';
 import { isStrict } from '../../roles/db/settings.ts';
-import { type DatabaseDecision, type DatabaseView, failoverMark } from '../../roles/model/database.ts';
+import {
+  type DatabaseDecision,
+  type DatabaseView,
+  decisionOf,
+  failoverMark,
+  withSafe,
+} from '../../roles/model/database.ts';
 import { whyNotFollow } from '../../roles/model/debian-releases.ts';
 import { diskTrouble } from '../../roles/model/disk-report.ts';
 import { hasMark } from '../../roles/model/facts.ts';
@@ -168,16 +174,6 @@ export function isOnAckers(view: View, { ackers = [], epoch, primary, safe }: Da
   if (withoutFailover(view) !== undefined) return false;
   const said = view.nodes.find(({ record }) => record.id === primary)?.facts?.details?.db;
   return ackers.length > 0 && (safe === true || said?.['safe'] === String(epoch));
-}
-
-/** The decision, with or without the mark that all confirmed writes are on its ackers. */
-export function withSafe({ safe: _safe, ...decision }: DatabaseDecision, isSafe: boolean): DatabaseDecision {
-  return isSafe ? { ...decision, safe: true } : decision;
-}
-
-/** The decision as it is stored. */
-export function decisionOf({ epoch: _epoch, ...decision }: DatabaseView): DatabaseDecision {
-  return decision;
 }
 
 /**

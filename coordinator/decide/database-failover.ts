@@ -2,7 +2,7 @@ import { follows } from '../../roles/db/lag.ts';
 import { hasDiverged } from '../../roles/db/missing-writes.ts';
 import { isStrict } from '../../roles/db/settings.ts';
 import { timelineOf } from '../../roles/db/timeline.ts';
-import type { DatabaseView, GtidPosition } from '../../roles/model/database.ts';
+import { type DatabaseView, decisionOf, type GtidPosition, withSafe } from '../../roles/model/database.ts';
 import { whyNotFollow } from '../../roles/model/debian-releases.ts';
 import { diskTrouble } from '../../roles/model/disk-report.ts';
 import { MusterError } from '../../roles/model/errors.ts';
@@ -13,14 +13,7 @@ import { decode, encode } from '../store/codec.ts';
 import { combined } from '../store/compare-and-swap.ts';
 import type { Change } from './change.ts';
 import { present } from './choose-nodes.ts';
-import {
-  databaseChange,
-  decisionOf,
-  isOnAckers,
-  mostAckers,
-  strandedBy,
-  withSafe,
-} from './database-ackers.ts';
+import { databaseChange, isOnAckers, mostAckers, strandedBy } from './database-ackers.ts';
 import { nodeNamed } from './node-commands.ts';
 
 /** A request to move the primary. `lost`: the present primary is gone. */

@@ -1,10 +1,11 @@
 import { primaryOn } from '../../roles/db/missing-writes.ts';
+import { decisionOf } from '../../roles/model/database.ts';
 import { diskTrouble } from '../../roles/model/disk-report.ts';
 import type { Snapshot } from '../../roles/model/ports.ts';
 import { isReachable, type NodeView, nameOf, type View } from '../../roles/model/view.ts';
 import { decode } from '../store/codec.ts';
 import type { Change } from './change.ts';
-import { databaseChange, decisionOf, isOnAckers, withoutFailover } from './database-ackers.ts';
+import { databaseChange, isOnAckers, withoutFailover } from './database-ackers.ts';
 
 /**
  * Begins to replace a primary that is lost: its machine is silent, its disk accepts no writes, or its server has failed for

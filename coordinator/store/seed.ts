@@ -1,3 +1,4 @@
+import { decisionOf, withSafe } from '../../roles/model/database.ts';
 import type { KindName, Undecoded } from '../../roles/model/decisions.ts';
 import type { NodeId } from '../../roles/model/node.ts';
 import type { Decisions, Snapshot } from '../../roles/model/ports.ts';
@@ -87,9 +88,7 @@ export function forNewStore(known: Snapshot, voter: NodeId, changes: Undecoded =
  * the primary continue alone after this copy was made. So no replica takes over by itself until the primary reports again.
  */
 function withoutSafe({ database }: DecisionSet): Undecoded {
-  if (database?.safe !== true) return {};
-  const { safe: _safe, epoch: _epoch, ...decision } = database;
-  return { database: decision };
+  return database?.safe === true ? { database: withSafe(decisionOf(database), false) } : {};
 }
 
 /** The kinds of decisions that do not depend on the machines of a cluster. */

@@ -84,6 +84,16 @@ export interface DatabaseView extends DatabaseDecision {
   readonly epoch: number;
 }
 
+/** The decision, with or without the mark that all confirmed writes are on its ackers. */
+export function withSafe({ safe: _safe, ...decision }: DatabaseDecision, isSafe: boolean): DatabaseDecision {
+  return isSafe ? { ...decision, safe: true } : decision;
+}
+
+/** The decision as it is stored. */
+export function decisionOf({ epoch: _epoch, ...decision }: DatabaseView): DatabaseDecision {
+  return decision;
+}
+
 /** The host names of the databases for clients. They are the same on every node, wherever the primary is. */
 export const primaryName = 'primary.db.muster';
 export const replicasName = 'replicas.db.muster';
