@@ -24,6 +24,15 @@ export const glusterdFolder = '/var/lib/glusterd';
 /** The file in which glusterd describes the volume. */
 export const writtenPath = `${glusterdFolder}/vols/${volumeName}/info`;
 
+/** glusterd has a file here for each other server, and writes it when the state of that server changes. */
+export const peersFolder = `${glusterdFolder}/peers`;
+
+/**
+ * Arguments of `find` for the servers that began to join the pool in the last minute, and are no members yet. The numbers are
+ * REQ_SENT, REQ_ACCEPTED and REQ_SENT_RCVD (glusterd-sm.h, 10.3 and 11.1). Joining has taken 10 s on a busy machine.
+ */
+const joiningPeers = ['-type', 'f', '-mmin', '-1', '-exec', 'grep', '-x', 'state=[145]', '{}', ';'];
+
 /** The time of this file says since when a change of the volume is unfinished. */
 const changeMark = { folder: '/run/gluster', name: 'muster-change' };
 export const changeMarkPath = `${changeMark.folder}/${changeMark.name}`;
@@ -135,7 +144,10 @@ export function wants(view: View, sentMark: string): Wants {
     ),
     adopting: { kind: 'mount', path: adoptPath } as const,
   };
-  const pool = { pool: { ...program(glusterTimeoutMs, 'gluster', 'pool', 'list'), ...kept } };
+  const pool = {
+    pool: { ...program(glusterTimeoutMs, 'gluster', 'pool', 'list'), ...kept },
+    joining: { ...program(shortTimeoutMs, 'find', peersFolder, ...joiningPeers), ...kept },
+  };
   return {
     packages: [...packages, ...(servesNfs(view) ? nfsPackages : [])],
     files: [...(gluster ? filesOf(view) : []), ...nfsFiles(view)]
@@ -155,6 +167,15 @@ function settled(view: View): boolean {
   const wanted = rowOf(view.storage?.bricks ?? []);
   const present = carriersOf(view, 'storage').filter(({ verdict }) => verdict === 'alive');
   return present.every(({ facts }) => facts?.details?.storage?.['row'] === wanted);
+}
+
+/**
+ * Whether a server is joining the pool. `gluster peer probe` returns before it is a member. If it becomes one during a
+ * command for the volume, it gets only the last phase and never answers (glusterd-syncop.c, 11.1). The volume is then
+ * locked for three minutes. A server that never finishes counts only for a minute, so that it cannot stop a repair.
+ */
+export function hasJoiningPeer(observed: Observed): boolean {
+  return (outputOf(observed, 'joining') ?? '') !== '';
 }
 
 /** `absent`: the folder of the files does not exist. */

@@ -10,7 +10,7 @@ import {
 import { mountSeen } from '../model/mount.ts';
 import type { Observed } from '../model/observed.ts';
 import { paths } from '../model/paths.ts';
-import type { Step } from '../model/step.ts';
+import type { CommandStep, Step } from '../model/step.ts';
 import { copies, type StorageView } from '../model/storage.ts';
 import { selfOf, type View } from '../model/view.ts';
 import type { RoleInput } from '../role.ts';
@@ -24,6 +24,7 @@ import {
   changeMarkPath,
   contentSeen,
   hasFiles,
+  hasJoiningPeer,
   hasUnfinishedChange,
   isChangeOverdue,
   isOpen,
@@ -36,7 +37,7 @@ import {
   searchedPath,
   webServersUseVolume,
 } from './observed.ts';
-import { poolSteps } from './pool.ts';
+import { peerAdditions, peerRemovals } from './pool.ts';
 import { glusterd } from './service.ts';
 import type { StorageSettings } from './settings.ts';
 import { dropNfsOption, dropSentVolume, sendVolume, takeVolume } from './two-versions.ts';
@@ -114,7 +115,7 @@ function healByName(view: View, observed: Observed): Step[] {
   if (!managesVolume(view) || volume === 'unknown' || volume === 'absent') return [];
   const { bricks, options } = volume;
   const isOn = options['cluster.granular-entry-heal'] !== undefined;
-  const isPossible = bricks.length >= copies && areComplete(view, bricks) && !awaitsOthers(view);
+  const isPossible = bricks.length >= copies && areComplete(view, bricks) && mayChange(view, observed);
   return isOn || !isPossible ? [] : [commands.healByName()];
 }
 
@@ -221,10 +222,18 @@ function wholeVolume(view: View, decision: StorageView, observed: Observed): Ste
   const edit = isUp(view, observed) ? dropNfsOption(observed) : [];
   if (edit.length > 0) return [...edit, reloadVolume(view, 'the description of the volume has changed')];
   const changes = [...sendVolume(view, observed), ...volumeSteps(view, decision, observed)];
+  const ownTask = (step: CommandStep): readonly Step[] => inTask(step.does, [step]);
   return [
-    ...poolSteps(view, observed).flatMap((step) => inTask(step.does, [step])),
-    ...(awaitsOthers(view) ? [] : inTask('change the volume', changes)),
+    ...peerRemovals(view, observed).flatMap(ownTask),
+    ...(mayChange(view, observed) ? inTask('change the volume', changes) : []),
+    // Last, so that no server is joining during the changes.
+    ...peerAdditions(view, observed).flatMap(ownTask),
   ];
+}
+
+/** Whether a command that changes the volume may run now. */
+function mayChange(view: View, observed: Observed): boolean {
+  return !awaitsOthers(view) && !hasJoiningPeer(observed);
 }
 
 /** Whether the volume is started, and all its nodes are up. */

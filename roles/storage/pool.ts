@@ -6,25 +6,28 @@ import * as commands from './commands.ts';
 import { ownVolume } from './observed.ts';
 import { poolSeen } from './volume.ts';
 
-/**
- * The members of the pool. A node that carries storage joins once its glusterd runs. A node that no longer carries
- * storage, and holds no brick, is removed.
- */
-export function poolSteps(view: View, observed: Observed): CommandStep[] {
-  const volume = ownVolume(observed);
-  if (observed.answers['pool'] === undefined || volume === 'unknown') return [];
+/** A node that carries storage joins the pool once its glusterd runs. */
+export function peerAdditions(view: View, observed: Observed): CommandStep[] {
+  if (observed.answers['pool'] === undefined || ownVolume(observed) === 'unknown') return [];
   const { known } = poolSeen(observed.answers['pool']);
-  const nodes = carriersOf(view, 'storage').filter(({ record }) => record.id !== view.self);
-  const missing = nodes.filter(
-    (node) => canJoin(view, node) && !known.includes(nodeHostname(node.record.id)),
-  );
+  return otherCarriers(view)
+    .filter((node) => canJoin(view, node) && !known.includes(nodeHostname(node.record.id)))
+    .map(({ record }) => commands.addPeer(record.id, record.name));
+}
+
+/** A node that no longer carries storage, and holds no brick, is removed from the pool. */
+export function peerRemovals(view: View, observed: Observed): CommandStep[] {
+  const volume = ownVolume(observed);
+  if (volume === 'unknown') return [];
   const holders = volume === 'absent' ? [] : volume.bricks;
-  const needed = [...nodes.map(({ record }) => record.id), ...holders, ...(view.storage?.bricks ?? [])];
-  const unneeded = known.filter((peer) => !needed.some((id) => nodeHostname(id) === peer));
-  return [
-    ...missing.map(({ record }) => commands.addPeer(record.id, record.name)),
-    ...unneeded.map(commands.removePeer),
-  ];
+  const carriers = otherCarriers(view).map(({ record }) => record.id);
+  const needed = [...carriers, ...holders, ...(view.storage?.bricks ?? [])].map(nodeHostname);
+  const { known } = poolSeen(observed.answers['pool']);
+  return known.filter((peer) => !needed.includes(peer)).map(commands.removePeer);
+}
+
+function otherCarriers(view: View): readonly NodeView[] {
+  return carriersOf(view, 'storage').filter(({ record }) => record.id !== view.self);
 }
 
 /**

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { filesPath, volumeName } from '../../../../roles/model/storage.ts';
-import { glusterdFolder, writtenPath } from '../../../../roles/storage/observed.ts';
+import { glusterdFolder, peersFolder, writtenPath } from '../../../../roles/storage/observed.ts';
 import { versionIn, writtenBricks } from '../../../../roles/storage/volume.ts';
 import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
 import { told } from '../../harness/cluster.ts';
@@ -162,6 +162,22 @@ test('a node cannot be added to the pool, and the only brick is still started ag
   await b1.exec(['pkill', '--signal=KILL', '--exact', 'glusterfsd']);
   await eventually('b3 writes', () => b3.exec(['touch', `${uploads}/new`]), { deadlineMs: settleMs });
   expect(await b1.readFile(`${filesPath}/uploads/new`)).toBe('');
+});
+
+test('a node does not finish joining the pool: a change of the volume waits for a minute, and is then made', async () => {
+  await using lab = await openLab({ machines: 3 });
+  const b1 = lab.machine('b1');
+  await withOneCopy(lab);
+  // A new server becomes a member only when it has connected back. Either machine can be the second.
+  for (const name of ['b2', 'b3']) await refuse(lab.machine(name), 'output', glusterdPort);
+  await muster(b1, 'settings', 'set', '--yes', 'storage.nodes=2');
+  const added = await told(b1, 0, { id: 'storage.peer-added', about: 'pool' }, settleMs);
+  expect((await b1.exec(['gluster', 'peer', 'status'])).stdout).toContain('Accepted peer request');
+  const { stdout: savedSeconds } = await b1.exec(['find', peersFolder, '-type', 'f', '-printf', '%Ts']);
+
+  await b1.exec(['gluster', 'volume', 'set', volumeName, 'cluster.heal-timeout', '600']);
+  const tuned = await told(b1, added.sequence, { id: 'storage.volume-tuned', about: 'options' }, settleMs);
+  expect(Date.parse(tuned.at) / 1_000 - Number(savedSeconds)).toBeGreaterThan(55);
 });
 
 test.for([
