@@ -21,9 +21,9 @@ export function peerRemovals(view: View, observed: Observed): CommandStep[] {
   if (volume === 'unknown') return [];
   const holders = volume === 'absent' ? [] : volume.bricks;
   const carriers = otherCarriers(view).map(({ record }) => record.id);
-  const needed = [...carriers, ...holders, ...(view.storage?.bricks ?? [])].map(nodeHostname);
+  const needed = new Set([...carriers, ...holders, ...(view.storage?.bricks ?? [])].map(nodeHostname));
   const { known } = poolSeen(observed.answers['pool']);
-  return known.filter((peer) => !needed.includes(peer)).map(commands.removePeer);
+  return known.filter((peer) => !needed.has(peer)).map(commands.removePeer);
 }
 
 function otherCarriers(view: View): readonly NodeView[] {
