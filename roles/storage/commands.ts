@@ -288,7 +288,7 @@ export const replace = (view: View, gone: NodeId, successor: NodeId): CommandSte
 /**
  * The volume learns about an older file when a program looks it up by name. These commands look up every file, so
  * that copies of all files are made. With `-links 0`, `find` reads each file and prints none. It follows no link, and
- * GlusterFS does not know the option `nosymfollow`.
+ * GlusterFS does not know the option `nosymfollow`. Applications rename and delete files meanwhile, which is no failure.
  */
 export function adopt(self: NodeId, mounted: boolean): readonly CommandStep[] {
   const why = 'the volume must know every file that was in the folder before';
@@ -319,9 +319,10 @@ export function adopt(self: NodeId, mounted: boolean): readonly CommandStep[] {
       adoptPath,
     ),
   ];
+  const search = words(`${adoptPath} -ignore_readdir_race -links 0`);
   return [
     ...(mounted ? [] : mount),
-    command('files-adopted', 'look up every file', why, searchTimeoutMs, 'find', adoptPath, '-links', '0'),
+    command('files-adopted', 'look up every file', why, searchTimeoutMs, 'find', ...search),
   ];
 }
 

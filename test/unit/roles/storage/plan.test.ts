@@ -108,7 +108,7 @@ describe('the plan of a storage node', () => {
       steps: [
         'install -d -m 0700 /run/muster/adopt',
         `mount -t glusterfs -o nosuid,nodev ${b1}.muster:/muster /run/muster/adopt`,
-        'find /run/muster/adopt -links 0',
+        'find /run/muster/adopt -ignore_readdir_race -links 0',
         'file',
         'umount /run/muster/adopt',
       ],
