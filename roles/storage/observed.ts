@@ -173,6 +173,7 @@ function settled(view: View): boolean {
  * Whether a server is joining the pool. `gluster peer probe` returns before it is a member. If it becomes one during a
  * command for the volume, it gets only the last phase and never answers (glusterd-syncop.c, 11.1). The volume is then
  * locked for three minutes. A server that never finishes counts only for a minute, so that it cannot stop a repair.
+ * A reused answer can add another minute.
  */
 export function hasJoiningPeer(observed: Observed): boolean {
   return (outputOf(observed, 'joining') ?? '') !== '';
