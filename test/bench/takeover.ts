@@ -39,11 +39,14 @@ export async function benchTakeover(runs = 20): Promise<void> {
   say(row('machine with a balancer or cache killed: ready on another machine after', figure(took), 's'));
 }
 
-/** A balancer that loses its role first lets its clients finish, which takes 11 s. */
+/**
+ * A balancer that loses its role first lets its clients finish, which takes 11 s. HAProxy ends after keepalived. While it
+ * still runs, a takeover saves its start.
+ */
 async function hasOnlyItsRoles(machine: LabMachine): Promise<boolean> {
   const { nodes } = await statusOf(machine);
   const roles = nodes.find(({ name }) => name === machine.name)?.roles.map(({ role }) => role) ?? [];
-  const { stdout } = await machine.exec(['systemctl', 'is-active', 'keepalived', 'memcached'], {
+  const { stdout } = await machine.exec(['systemctl', 'is-active', 'haproxy', 'memcached'], {
     reject: false,
   });
   const runs = stdout.trim().split('\n');
