@@ -27,7 +27,7 @@ export class EtcdDecisions implements Decisions {
   }
 
   async read(prefix: string): Promise<Snapshot> {
-    const { header, kvs } = await this.#gateway.ask('/v3/kv/range', rangeOf(prefix), RangeAnswer);
+    const { header, kvs } = await this.#gateway.range(rangeOf(prefix), RangeAnswer);
     const entries = kvs.map(
       ({ key, value, mod_revision: modRevision }) => [key, { value, modRevision }] as const,
     );

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { Agent } from 'node:https';
 import type * as z from 'zod';
-import { messageOf } from '../../../roles/model/errors.ts';
+import { MusterError, messageOf } from '../../../roles/model/errors.ts';
 import { jsonOf } from '../../../roles/model/text.ts';
 import { type HttpRequest, requestText, sendRequest } from '../../protocol/http.ts';
 import { storeUnreachable } from '../errors.ts';
@@ -25,6 +25,13 @@ export interface GatewayOptions {
 
 /** Longer than an election (2-4 s), so that a change of etcd's leader causes a delay and not an error. */
 const defaultDeadlineMs = 5_000;
+
+/**
+ * At the end of an election, etcd refuses the reads that have waited for it with this message. It may refuse the next read
+ * too (etcd pull request 13351).
+ */
+const leaderChanged = 'etcdserver: leader changed';
+const mostReadTries = 3;
 
 /** The limit of an answer. All decisions together are a few 100 KB, so a larger answer is invalid. */
 const answerLimitBytes = 16 * 1024 * 1024;
@@ -60,6 +67,21 @@ export class Gateway {
     const parsed = answer.safeParse(jsonOf(text));
     if (!parsed.success) throw storeUnreachable(`its answer to ${path} is not one of etcd's`, parsed.error);
     return parsed.data;
+  }
+
+  /**
+   * Reads keys through the quorum, also across an election. Otherwise the node that should replace a lost leader would wait
+   * for its next turn, and so would the writes that need its decision. Rejects with `store-unreachable`.
+   */
+  async range<Answer>(body: unknown, answer: z.ZodType<Answer>): Promise<Answer> {
+    for (let tries = 1; ; tries += 1) {
+      try {
+        return await this.ask('/v3/kv/range', body, answer);
+      } catch (error) {
+        const isElected = error instanceof MusterError && error.why === leaderChanged;
+        if (!isElected || tries === mostReadTries) throw error;
+      }
+    }
   }
 
   /** Opens a stream of JSON lines on its own connection. It ends when the signal aborts. */

@@ -33,7 +33,7 @@ export function etcdMembers(gateway: Gateway): StoreMembers {
   return {
     async list() {
       // etcd answers with its own list, which may be outdated. It is up to date after a read through the quorum.
-      await gateway.ask('/v3/kv/range', { ...rangeOf(decisionsPrefix), count_only: true }, Anything);
+      await gateway.range({ ...rangeOf(decisionsPrefix), count_only: true }, Anything);
       const { members } = await gateway.ask('/v3/cluster/member/list', {}, ListAnswer);
       return members.map(
         ({ ID: id, name, peerURLs, isLearner: learner }): StoreMember => ({

@@ -77,6 +77,39 @@ test('the members are nodes by the name in their address, after a read through t
   expect(asked).toEqual(['/v3/kv/range', '/v3/cluster/member/list']);
 });
 
+describe('etcd refuses a request because its leader has changed', () => {
+  /** Refuses the first requests. Returns the paths of all requests. */
+  function refuse(times: number): readonly string[] {
+    const asked: string[] = [];
+    gateway.reply = (path, _body, response) => {
+      asked.push(path);
+      if (asked.length > times) response.end('{"header":{"revision":"9"},"members":[]}');
+      else response.writeHead(503).end('{"message":"etcdserver: leader changed","code":14}');
+    };
+    return asked;
+  }
+
+  test.each([1, 2])('a read is repeated (refusals: %i)', async (times) => {
+    refuse(times);
+    expect(await decisionsOf().read('/')).toEqual({ revision: 9, entries: {} });
+    refuse(times);
+    expect(await decisionsOf().members.list()).toEqual([]);
+  });
+
+  test('a read fails if the refusals continue', async () => {
+    refuse(Number.POSITIVE_INFINITY);
+    await expect(decisionsOf().read('/')).rejects.toMatchObject({ why: 'etcdserver: leader changed' });
+  });
+
+  test('a transaction is not repeated, because it may have been committed', async () => {
+    const asked = refuse(1);
+    await expect(decisionsOf().transact({ conditions: [] })).rejects.toMatchObject({
+      code: 'store-unreachable',
+    });
+    expect(asked).toEqual(['/v3/kv/txn']);
+  });
+});
+
 describe('the store is unreachable', () => {
   test.each([
     {
