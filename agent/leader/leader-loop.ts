@@ -3,6 +3,7 @@ import { nextTakeoverMs } from '../../coordinator/decide/lost-nodes.ts';
 import { placeableRoles } from '../../coordinator/decide/place-input.ts';
 import { nextRolloutMs } from '../../coordinator/decide/rollout.ts';
 import { betterLeaders } from '../../coordinator/decide/voters.ts';
+import { isLastingRefusal } from '../../coordinator/store/errors.ts';
 import type { DecisionSource } from '../../coordinator/store/source.ts';
 import { MusterError, messageOf } from '../../roles/model/errors.ts';
 import type { NodeId } from '../../roles/model/node.ts';
@@ -46,6 +47,8 @@ export interface LeaderLoopParts {
 
 /** About a third of the lease. Two renewals may fail before the lease ends. */
 const periodMs = 3_000;
+/** The pause after a turn that had to wait for the store or for news of the others. Writes may wait for the next decision. */
+const hurriedMs = 250;
 
 /**
  * Lets this node become the leader and make decisions whenever the store answers. Gives the lease back at the end.
@@ -60,15 +63,17 @@ export async function startLeader(parts: LeaderLoopParts): Promise<void> {
   const deferral = new Deferral(clock);
   const storeLead = new StoreLead(clock);
   let candidate: Candidate | undefined;
+  let isHurried = false;
   const problems = new Problems(journal);
   const onRefused = (sentence: string): Promise<void> =>
     problems.report({ kind: 'info', role: 'node', id: 'voters.waiting', sentence }, { subject: 'voters' });
   const loop = startLoop({
     clock,
     random,
-    periodMs,
+    periodMs: () => (isHurried ? hurriedMs : periodMs),
     signal,
     run: async () => {
+      isHurried = false;
       const view = parts.view();
       const [decisions, members] = [source.store(), source.members()];
       const silence = silences.look(parts.membership()?.findings() ?? {});
@@ -78,9 +83,9 @@ export async function startLeader(parts: LeaderLoopParts): Promise<void> {
       for (const dueMs of [nextTakeoverMs(silence), rolloutMs]) {
         if (dueMs !== undefined && dueMs < periodMs) void clock.sleep(dueMs, signal).then(() => loop.wake());
       }
-      if (view === undefined || decisions === undefined || members === undefined || !source.answers())
-        return false;
-      if (reconnection.isRecent()) return false;
+      if (view === undefined || decisions === undefined || members === undefined) return false;
+      isHurried = !source.answers() || reconnection.isRecent();
+      if (isHurried) return false;
       candidate ??= new Candidate(decisions, clock, parts.self);
       const known = source.known();
       const better = betterLeaders(view, Object.keys(known?.formerOperators ?? {}));
@@ -114,7 +119,10 @@ export async function startLeader(parts: LeaderLoopParts): Promise<void> {
     },
     onError: async (error) => {
       // A store that does not answer is reported elsewhere. Every other error is reported once.
-      if (error instanceof MusterError && error.code === 'store-unreachable') return source.refresh();
+      if (error instanceof MusterError && error.code === 'store-unreachable') {
+        isHurried = !isLastingRefusal(error);
+        return source.refresh();
+      }
       const sentence = `the leader could not decide: ${messageOf(error)}`;
       await problems.report({ kind: 'error', id: 'leader.failed', sentence });
     },

@@ -46,6 +46,24 @@ it('neither the leader nor the leader of etcd stays on the machine of the databa
   cluster.stop();
 });
 
+/** After a long silence of the store, a node first listens to the others for 3 s. The rest is for its next look at the store. */
+const afterElectionSeconds = 4;
+
+describe('the leader loses power, and etcd needs several rounds to elect its own', () => {
+  it.each([3, 4, 5, 6])('another node leads soon after (votes are split for %i s)', async (seconds) => {
+    const cluster = await settledCluster(3, seconds);
+    cluster.leader()?.stop('power');
+    for (let passed = 0; passed < seconds; passed += 1) {
+      cluster.etcd.stepDown();
+      await cluster.advance(1);
+    }
+    expect(await cluster.until(() => cluster.etcd.works(), ledWithinSeconds)).toBeDefined();
+    const isLed = (): boolean => cluster.leader()?.works === true;
+    expect(await cluster.until(isLed, ledWithinSeconds)).toBeLessThanOrEqual(afterElectionSeconds);
+    cluster.stop();
+  });
+});
+
 describe('a leader that is frozen in its turn', () => {
   // One of these moments is between the renewal of the lease and the declaration that b4 is dead.
   it.each([60, 61, 62, 63, 64, 65])('decides nothing afterwards (after %i s)', async (seconds) => {

@@ -147,9 +147,9 @@ export class EtcdCluster {
     if (wasReplaced) process.staleUntilMs = this.clock.monotonicMs() + staleMs;
   }
 
-  /** The leader gives up. The members hold an election. */
+  /** The leader gives up. The members hold an election. One that is in progress begins again. */
   stepDown(): void {
-    this.leader = undefined;
+    [this.leader, this.#electionDueMs] = [undefined, undefined];
   }
 
   /** Makes this voter the leader without an election. False if it does not have the whole log. */
