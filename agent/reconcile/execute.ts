@@ -114,8 +114,28 @@ async function serve(parts: ExecuteParts, step: ServiceStep): Promise<Outcome> {
   await services[action](service);
   if (loads) await manifest.setLoaded(service.unit, step.fingerprint);
   if (action === 'stop' || action === 'kill') await manifest.setLoaded(service.unit, undefined);
-  if (action === 'start' || action === 'restart') await parts.onStarted(service);
+  if (action === 'start' || action === 'restart') {
+    await untilListening(parts, service);
+    await parts.onStarted(service);
+  }
   return done;
+}
+
+/** memcached opens its port up to a second after its start on a busy machine. */
+const listensWithinMs = 3_000;
+const portPauseMs = 100;
+
+/** Without this wait, the check after the start would report a failure. If the port stays closed, that check reports it. */
+async function untilListening(
+  { clock, questions, signal }: ExecuteParts,
+  { listensAt }: ServiceSpec,
+): Promise<void> {
+  if (listensAt === undefined) return;
+  const endMs = clock.monotonicMs() + listensWithinMs;
+  while (!signal.aborted && clock.monotonicMs() < endMs) {
+    if ((await questions.ask({ kind: 'port', ...listensAt, timeoutMs: listensWithinMs })).ok) return;
+    await clock.sleep(portPauseMs, signal);
+  }
 }
 
 /**

@@ -41,6 +41,7 @@ export function memcached(address: string, mib: number): ServiceSpec {
     unit: poolUnit,
     label: 'memcached',
     foreground: ['/usr/bin/memcached', ...poolArguments(address, mib)],
+    listensAt: { address, port: listen.pool },
     stopSignal: 'SIGTERM',
   };
 }

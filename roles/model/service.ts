@@ -39,6 +39,8 @@ export interface ServiceSpec {
    * them: some services are ready only when other nodes answer.
    */
   readonly readyLater?: true;
+  /** For a program that counts as started before it opens its port. A start then waits a moment for this port. */
+  readonly listensAt?: { readonly address: string; readonly port: number };
   /** The other services do not need this one. If one of its steps fails, their steps are still carried out. */
   readonly independent?: true;
   /** The signal that makes the running service load a new configuration without losing a request. */

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { execute } from '../../../../agent/reconcile/execute.ts';
+import { execute, type Outcome } from '../../../../agent/reconcile/execute.ts';
+import { memcached } from '../../../../roles/cache/service.ts';
 import type { ServiceSpec } from '../../../../roles/model/service.ts';
 import type { AwaitStep } from '../../../../roles/model/step.ts';
 import type { NodeView, View } from '../../../../roles/model/view.ts';
@@ -100,6 +101,30 @@ it('a stopped service has no loaded files in the manifest', async () => {
   await execute(machine, { ...common, action: 'stop' }, view());
   expect(machine.manifest.entries().loaded).toEqual({});
   expect(started).toEqual(['haproxy.service']);
+});
+
+describe('the start of a service that opens its port late', () => {
+  it.each([
+    { what: 'ends when the port is open', opens: true, laterMs: 100 },
+    { what: 'ends after some seconds if the port stays closed', opens: false, laterMs: 3_000 },
+  ])('$what', async ({ opens, laterMs }) => {
+    const machine = await fakeMachine();
+    const start = {
+      kind: 'service',
+      id: 'service-started',
+      action: 'start',
+      service: memcached('10.77.0.11', 64),
+      fingerprint: 'f',
+      why: 'w',
+    } as const;
+    const outcomes: Outcome[] = [];
+    void execute(machine, start, view()).then((outcome) => outcomes.push(outcome));
+    await machine.clock.advance(1_000);
+    expect(outcomes).toEqual([]);
+    if (opens) machine.questions.answers.set('port 10.77.0.11:11211', { ok: true, status: 200, text: '' });
+    await machine.clock.advance(laterMs);
+    expect(outcomes).toEqual([{ done: true }]);
+  });
 });
 
 describe('a program', () => {
