@@ -1,5 +1,6 @@
 import { hasApplied } from '../model/applied.ts';
 import type { Observed } from '../model/observed.ts';
+import { reachesServer } from '../model/slots-observed.ts';
 import type { Step } from '../model/step.ts';
 import { agentAnswers, type NodeView, selfOf, type View } from '../model/view.ts';
 import { vipsOf } from '../model/vip.ts';
@@ -87,11 +88,12 @@ function servesPages(facts: NodeView['facts']): boolean {
  * Whether HAProxy on this node refuses its users because it reaches no web server, while another balancer serves
  * pages. The cause may be this machine alone: it cannot reach the web servers, or they do not let it in. A machine
  * that no longer has the address that they know will be in this state in a moment, so it counts too.
+ * Busy web servers do not count: they refuse some requests of every balancer, and a move would cut all open connections.
  */
 function refusesUsers(view: View, observed: Observed): boolean {
-  const { site, own } = observed.answers;
-  const isLost = own?.ok === false || (site?.ok === true && site.status >= 500);
-  return isLost && canBeReplaced(view);
+  const { site, own, slots } = observed.answers;
+  const isCutOff = site?.ok === true && site.status >= 500 && !reachesServer(slots, 'web');
+  return (own?.ok === false || isCutOff) && canBeReplaced(view);
 }
 
 /**

@@ -15,10 +15,18 @@ const drainBits = 0x08 | 0x10;
  */
 const running = '2';
 
+/**
+ * The values of srv_check_status for a server that accepted the connection of the last check, and then answered too late
+ * (L7TOUT) or correctly (L7OKD). Source: `healthcheck_status` in include/haproxy/check-t.h.
+ */
+const reachedStatuses: ReadonlySet<string> = new Set(['12', '15']);
+
 interface ReportedSlot {
   readonly slot: Slot;
   /** Whether the server passes HAProxy's health checks. */
   readonly isUp: boolean;
+  /** Whether the server works or is only busy, according to the last check. */
+  readonly isReached: boolean;
 }
 
 type Report = ReadonlyMap<string, readonly ReportedSlot[]>;
@@ -39,6 +47,12 @@ export function runningSlots(answer: Answer | undefined, backend: string): reado
 export function answeringSlots(answer: Answer | undefined, backend: string): readonly number[] {
   const slots = reportIn(answer)?.get(backend) ?? [];
   return slots.filter(({ isUp }) => isUp).map(({ slot }) => slot.number);
+}
+
+/** Whether a backend has a server for new requests that works or is only busy. False if HAProxy did not answer. */
+export function reachesServer(answer: Answer | undefined, backend: string): boolean {
+  const slots = reportIn(answer)?.get(backend) ?? [];
+  return slots.some(({ slot, isReached }) => slot.state === 'ready' && isReached);
 }
 
 function reportIn(answer: Answer | undefined): Report | undefined {
@@ -71,6 +85,7 @@ function slotFrom(valueOf: (column: string) => string): ReportedSlot {
       state: stateFrom(Number(valueOf('srv_admin_state'))),
     },
     isUp: valueOf('srv_op_state') === running,
+    isReached: reachedStatuses.has(valueOf('srv_check_status')),
   };
 }
 

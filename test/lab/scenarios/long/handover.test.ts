@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { listen } from '../../../../roles/model/listen.ts';
 import { testPagePath } from '../../../../roles/model/test-page.ts';
 import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
 import { keptConnectionsOf } from '../../harness/haproxy.ts';
@@ -64,6 +65,19 @@ test('a holder whose CPU is overloaded still accepts all new connections', async
   const load = visit('/', visitsPerSecond());
   await overloadCpu(holder, { processes, seconds: busySeconds, timeoutMs: settleMs });
   expect((await load.stop()).kinds).toEqual({});
+});
+
+test('a holder that reaches no web server gives up the VIP', async () => {
+  const rule = `tcp dport ${listen.web} reject with tcp reset`;
+  const table = `table inet cut { chain out { type filter hook output priority 0; ${rule}; }; }\n`;
+  await holder.writeFile('/root/cut.nft', table);
+  await holder.exec(['nft', '-f', '/root/cut.nft']);
+  onTestFinished(async () => void (await holder.exec(['nft', 'delete', 'table', 'inet', 'cut'])));
+  await waitForHolder(
+    lab.machines.filter((machine) => machine !== holder),
+    settleMs,
+  );
+  expect((await fetch(`http://${vip}/wait.php?ms=0`)).status).toBe(200);
 });
 
 /** Each request comes on a new connection, as all requests do during a drain. */

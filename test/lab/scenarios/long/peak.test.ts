@@ -6,7 +6,7 @@ import { eventually, type Lab, type LabMachine, openLab } from '../../harness/in
 import { clusterOf } from '../../harness/join.ts';
 import { startLedger } from '../../harness/ledger.ts';
 import { waitForCopies } from '../../harness/missing.ts';
-import { muster } from '../../harness/operator.ts';
+import { muster, waitForHolder } from '../../harness/operator.ts';
 import { primaryOn } from '../../harness/primary.ts';
 import { deploySample, sampleHost } from '../../harness/sample.ts';
 import { vip } from '../../harness/visitors.ts';
@@ -71,6 +71,7 @@ function startCrowd(): { untilServed(pages: number): Promise<void>; stop(): Prom
 
 test('while the web servers are too busy for their health checks, most visitors get their page', async () => {
   const primary = await primaryOn(b1);
+  const holder = await waitForHolder(lab.machines, settleMs);
   const visitors = startCrowd();
   await visitors.untilServed(5_000);
   const counts = await visitors.stop();
@@ -81,6 +82,7 @@ test('while the web servers are too busy for their health checks, most visitors 
   expect(counts.get(503) ?? 0).toBeLessThan(counts.get(200) ?? 0);
   await waitForStatus(lab.machines, allHealthy(3), settleMs);
   expect(await primaryOn(b1)).toBe(primary);
+  expect((await waitForHolder(lab.machines, settleMs)).name).toBe(holder.name);
 });
 
 test('the primary loses power and returns during a peak: orders continue, and none is lost', async () => {
@@ -94,6 +96,8 @@ test('the primary loses power and returns during a peak: orders continue, and no
   const left = early.stop();
   const visitors = startCrowd();
   await visitors.untilServed(2_000);
+  const others = lab.machines.filter((machine) => machine !== lost);
+  const holder = await waitForHolder(others, settleMs);
   const before = ledger.acknowledged('entry').length;
   await eventually('orders are acknowledged', async () => ledger.acknowledged('entry').length > before, {
     deadlineMs: settleMs,
@@ -106,4 +110,6 @@ test('the primary loses power and returns during a peak: orders continue, and no
   process.stderr.write(`      ${JSON.stringify(written)}\n`);
   await waitForStatus(lab.machines, allHealthy(3), settleMs);
   expect(await ledger.lost()).toEqual([]);
+  // A move of the address would have cut the connections of all visitors.
+  expect((await waitForHolder(lab.machines, settleMs)).name).toBe(holder.name);
 });

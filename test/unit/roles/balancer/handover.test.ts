@@ -77,6 +77,29 @@ describe('a balancer that serves no pages', () => {
     expect(drainValue(view, { ...observed, answers: { ...observed.answers, site } })).toBe(file);
   });
 
+  // Each server is its srv_admin_state and its srv_check_status.
+  it.each([
+    {
+      what: 'keeps the address if a web server is too busy for its check',
+      servers: ['0 8', '0 12'],
+      file: '0',
+    },
+    { what: 'keeps the address if a web server has passed its check', servers: ['0 7', '0 15'], file: '0' },
+    { what: 'gives up the address if it connects to no web server', servers: ['0 7', '0 8'], file: '1' },
+    { what: 'gives up the address if its web servers answer with errors', servers: ['0 17'], file: '1' },
+    { what: 'ignores the checks of web servers that get no requests', servers: ['1 15', '8 12'], file: '1' },
+  ])('$what', ({ servers, file }) => {
+    const observed = haproxy(100, 0);
+    const rows = servers.map((server, index) => `web ${index + 1} ${server}`);
+    const text = ['1', '# be_name srv_id srv_admin_state srv_check_status', ...rows].join('\n');
+    const answers = {
+      ...observed.answers,
+      site: { ok: true, status: 503, text: '' },
+      slots: { ok: true, status: 200, text },
+    } as const;
+    expect(drainValue(pair(false), { ...observed, answers })).toBe(file);
+  });
+
   it('gives up the shared address when the machine has lost its own address', () => {
     const observed = haproxy(100, 0);
     const own = { ok: false, error: 'on no interface' } as const;
