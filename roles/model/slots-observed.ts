@@ -16,17 +16,17 @@ const drainBits = 0x08 | 0x10;
 const running = '2';
 
 /**
- * The values of srv_check_status for a server that accepted the connection of the last check, and then answered too late
- * (L7TOUT) or correctly (L7OKD). Source: `healthcheck_status` in include/haproxy/check-t.h.
+ * Two values of srv_check_status (`healthcheck_status` in include/haproxy/check-t.h). `late`: the server accepted the
+ * connection, and did not answer in time (L7TOUT). `passed`: L7OKD.
  */
-const reachedStatuses: ReadonlySet<string> = new Set(['12', '15']);
+const checkStatus = { late: '12', passed: '15' } as const;
 
 interface ReportedSlot {
   readonly slot: Slot;
   /** Whether the server passes HAProxy's health checks. */
   readonly isUp: boolean;
-  /** Whether the server works or is only busy, according to the last check. */
-  readonly isReached: boolean;
+  /** The result of the last check, see `checkStatus`. */
+  readonly check: string;
 }
 
 type Report = ReadonlyMap<string, readonly ReportedSlot[]>;
@@ -49,10 +49,15 @@ export function answeringSlots(answer: Answer | undefined, backend: string): rea
   return slots.filter(({ isUp }) => isUp).map(({ slot }) => slot.number);
 }
 
-/** Whether a backend has a server for new requests that works or is only busy. False if HAProxy did not answer. */
+/**
+ * Whether a backend has a server that takes requests, or one that is only busy. A busy server may be drained, because its own
+ * check fails too. False if HAProxy did not answer.
+ */
 export function reachesServer(answer: Answer | undefined, backend: string): boolean {
   const slots = reportIn(answer)?.get(backend) ?? [];
-  return slots.some(({ slot, isReached }) => slot.state === 'ready' && isReached);
+  return slots.some(({ slot: { state }, check }) =>
+    check === checkStatus.late ? state !== 'out' : check === checkStatus.passed && state === 'ready',
+  );
 }
 
 function reportIn(answer: Answer | undefined): Report | undefined {
@@ -85,7 +90,7 @@ function slotFrom(valueOf: (column: string) => string): ReportedSlot {
       state: stateFrom(Number(valueOf('srv_admin_state'))),
     },
     isUp: valueOf('srv_op_state') === running,
-    isReached: reachedStatuses.has(valueOf('srv_check_status')),
+    check: valueOf('srv_check_status'),
   };
 }
 

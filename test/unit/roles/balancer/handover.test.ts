@@ -84,10 +84,15 @@ describe('a balancer that serves no pages', () => {
       servers: ['0 8', '0 12'],
       file: '0',
     },
+    { what: 'keeps the address if the busy web server is drained', servers: ['4 7', '12 12'], file: '0' },
     { what: 'keeps the address if a web server has passed its check', servers: ['0 7', '0 15'], file: '0' },
     { what: 'gives up the address if it connects to no web server', servers: ['0 7', '0 8'], file: '1' },
     { what: 'gives up the address if its web servers answer with errors', servers: ['0 17'], file: '1' },
-    { what: 'ignores the checks of web servers that get no requests', servers: ['1 15', '8 12'], file: '1' },
+    {
+      what: 'ignores the checks of web servers that get no requests',
+      servers: ['1 15', '1 12', '12 15'],
+      file: '1',
+    },
   ])('$what', ({ servers, file }) => {
     const observed = haproxy(100, 0);
     const rows = servers.map((server, index) => `web ${index + 1} ${server}`);
