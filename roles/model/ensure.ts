@@ -147,7 +147,12 @@ export function ensureService(
 
 /** The fingerprint of a service's definition and its files. The order of muster's steps does not change the service. */
 export function serviceFingerprint(service: ServiceSpec, files: readonly FileSpec[]): string {
-  const { readyLater: _readyLater, independent: _independent, ...definition } = service;
+  const {
+    readyLater: _readyLater,
+    independent: _independent,
+    listensAt: _listensAt,
+    ...definition
+  } = service;
   const own = files.filter((file) => file.unit === service.unit);
   return fingerprint([definition, own.map((file) => [file.path, file.reloadKey ?? sourceOf(file.content)])]);
 }

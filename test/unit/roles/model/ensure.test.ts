@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ensureFiles, ensureService } from '../../../../roles/model/ensure.ts';
+import { ensureFiles, ensureService, serviceFingerprint } from '../../../../roles/model/ensure.ts';
 import { sha256 } from '../../../../roles/model/fingerprint.ts';
 import { nothingObserved, type Observed } from '../../../../roles/model/observed.ts';
 import type { ServiceSpec, ServiceState } from '../../../../roles/model/service.ts';
@@ -82,4 +82,14 @@ describe('a service that must run', () => {
       expect(ensureService(masked, haproxy, [])).toEqual([]);
     },
   );
+});
+
+// A restart of memcached during an upgrade would delete its sessions.
+it.each<Partial<ServiceSpec>>([
+  { readyLater: true },
+  { independent: true },
+  { listensAt: { address: '10.77.0.11', port: 80 } },
+])('a running service is not restarted when it gets %o', (more) => {
+  const running = { ...observe({}), loaded: { [unit]: serviceFingerprint(haproxy, []) } };
+  expect(ensureService(running, { ...haproxy, ...more }, [], 'restart')).toEqual([]);
 });
