@@ -21,12 +21,17 @@ const running = '2';
  */
 const checkStatus = { late: '12', passed: '15' } as const;
 
+/** In a peak, a server is up again within about 20 s (`long/peak`). One that stays down for longer hangs. */
+const longestBusySeconds = 60;
+
 interface ReportedSlot {
   readonly slot: Slot;
   /** Whether the server passes HAProxy's health checks. */
   readonly isUp: boolean;
   /** The result of the last check, see `checkStatus`. */
   readonly check: string;
+  /** The time since the state of the server last changed. */
+  readonly unchangedSeconds: number;
 }
 
 type Report = ReadonlyMap<string, readonly ReportedSlot[]>;
@@ -55,8 +60,10 @@ export function answeringSlots(answer: Answer | undefined, backend: string): rea
  */
 export function reachesServer(answer: Answer | undefined, backend: string): boolean {
   const slots = reportIn(answer)?.get(backend) ?? [];
-  return slots.some(({ slot: { state }, check }) =>
-    check === checkStatus.late ? state !== 'out' : check === checkStatus.passed && state === 'ready',
+  return slots.some(({ slot: { state }, check, unchangedSeconds }) =>
+    check === checkStatus.late
+      ? state !== 'out' && unchangedSeconds < longestBusySeconds
+      : check === checkStatus.passed && state === 'ready',
   );
 }
 
@@ -91,6 +98,7 @@ function slotFrom(valueOf: (column: string) => string): ReportedSlot {
     },
     isUp: valueOf('srv_op_state') === running,
     check: valueOf('srv_check_status'),
+    unchangedSeconds: Number(valueOf('srv_time_since_last_change')),
   };
 }
 

@@ -86,6 +86,7 @@ describe('a balancer that serves no pages', () => {
     },
     { what: 'keeps the address if the busy web server is drained', servers: ['4 7', '12 12'], file: '0' },
     { what: 'keeps the address if a web server has passed its check', servers: ['0 7', '0 15'], file: '0' },
+    { what: 'gives up the address if that server hangs', servers: ['4 7', '12 12'], seconds: 60, file: '1' },
     { what: 'gives up the address if it connects to no web server', servers: ['0 7', '0 8'], file: '1' },
     { what: 'gives up the address if its web servers answer with errors', servers: ['0 17'], file: '1' },
     {
@@ -93,10 +94,14 @@ describe('a balancer that serves no pages', () => {
       servers: ['1 15', '1 12', '12 15'],
       file: '1',
     },
-  ])('$what', ({ servers, file }) => {
+  ])('$what', ({ servers, seconds = 20, file }) => {
     const observed = haproxy(100, 0);
-    const rows = servers.map((server, index) => `web ${index + 1} ${server}`);
-    const text = ['1', '# be_name srv_id srv_admin_state srv_check_status', ...rows].join('\n');
+    const rows = servers.map((server, index) => `web ${index + 1} ${server} ${seconds}`);
+    const text = [
+      '1',
+      '# be_name srv_id srv_admin_state srv_check_status srv_time_since_last_change',
+      ...rows,
+    ].join('\n');
     const answers = {
       ...observed.answers,
       site: { ok: true, status: 503, text: '' },
