@@ -93,11 +93,11 @@ export class Records {
   }
 
   /**
-   * Only root may read the file, because it may contain the environment of a service. `independent` is left out: only plans
-   * use it, and an older build refuses a record that has it.
+   * Only root may read the file, because it may contain the environment of a service. `independent` and `listensAt` are left
+   * out: only the steps of a role use them, and an older build refuses a record that has them.
    */
   #write(record: ServiceRecord): void {
-    const { independent: _independent, ...service } = record.service;
+    const { independent: _independent, listensAt: _listensAt, ...service } = record.service;
     const { unit } = service;
     const path = join(this.#directory, `${unit}.json`);
     try {

@@ -19,7 +19,7 @@ it('the next agent can read the records of all services', () => {
   for (const record of written) before.put(record);
   const after = new Records(directory, () => undefined);
   for (const record of written) {
-    const { independent: _independent, ...service } = record.service;
+    const { independent: _independent, listensAt: _listensAt, ...service } = record.service;
     expect(after.get(service.unit)).toEqual({ ...record, service });
   }
   expect(written.length).toBeGreaterThan(5);
