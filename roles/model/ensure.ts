@@ -1,7 +1,7 @@
 import { fingerprint, sha256 } from './fingerprint.ts';
 import type { Observed } from './observed.ts';
 import { sourceOf } from './secret.ts';
-import type { ServiceSpec } from './service.ts';
+import { definitionOf, type ServiceSpec } from './service.ts';
 import type { FileSpec, FileStep, ServiceStep, Step } from './step.ts';
 
 /**
@@ -145,14 +145,9 @@ export function ensureService(
   return steps;
 }
 
-/** The fingerprint of a service's definition and its files. The order of muster's steps does not change the service. */
+/** The fingerprint of a service's definition and its files. */
 export function serviceFingerprint(service: ServiceSpec, files: readonly FileSpec[]): string {
-  const {
-    readyLater: _readyLater,
-    independent: _independent,
-    listensAt: _listensAt,
-    ...definition
-  } = service;
+  const definition = definitionOf(service);
   const own = files.filter((file) => file.unit === service.unit);
   return fingerprint([definition, own.map((file) => [file.path, file.reloadKey ?? sourceOf(file.content)])]);
 }

@@ -49,6 +49,20 @@ export interface ServiceSpec {
   readonly stopSignal: 'SIGTERM' | 'SIGUSR1' | 'SIGQUIT' | 'SIGWINCH';
 }
 
+/**
+ * A service without the fields that only order muster's steps. They do not change the process. So they must not restart it,
+ * and its record does not have them: an older build would refuse the record.
+ */
+export function definitionOf(service: ServiceSpec): ServiceSpec {
+  const {
+    readyLater: _readyLater,
+    independent: _independent,
+    listensAt: _listensAt,
+    ...definition
+  } = service;
+  return definition;
+}
+
 /** The state of a service, as the service manager reports it. */
 export interface ServiceState {
   readonly unit: string;

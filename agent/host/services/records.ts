@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 
 import { join } from 'node:path';
 import * as z from 'zod';
 import { MusterError, messageOf } from '../../../roles/model/errors.ts';
-import type { ServiceSpec } from '../../../roles/model/service.ts';
+import { definitionOf, type ServiceSpec } from '../../../roles/model/service.ts';
 import { ProcessIdentity } from '../processes.ts';
 
 const Service: z.ZodType<ServiceSpec> = z.strictObject({
@@ -92,12 +92,9 @@ export class Records {
     }
   }
 
-  /**
-   * Only root may read the file, because it may contain the environment of a service. `independent` and `listensAt` are left
-   * out: only the steps of a role use them, and an older build refuses a record that has them.
-   */
+  /** Only root may read the file, because it may contain the environment of a service. */
   #write(record: ServiceRecord): void {
-    const { independent: _independent, listensAt: _listensAt, ...service } = record.service;
+    const service = definitionOf(record.service);
     const { unit } = service;
     const path = join(this.#directory, `${unit}.json`);
     try {
