@@ -144,7 +144,7 @@ export async function waitForPool(
 export interface Visits {
   /** Waits until every visitor has come again. */
   again(deadlineMs: number): Promise<void>;
-  /** Ends the visits after those that are open. */
+  /** Ends the visits after those that are open. Throws if a visitor has given up. */
   stop(): Promise<void>;
 }
 
@@ -155,7 +155,8 @@ export interface Visits {
 export function keepVisiting(sessions: readonly Session[], pauseMs = betweenVisitsMs): Visits {
   const ended = new AbortController();
   setMaxListeners(sessions.length, ended.signal);
-  const visiting = Promise.all(
+  // All are awaited, also after a failure: a visitor who is left over would use the same session as the next test.
+  const visiting = Promise.allSettled(
     sessions.map(async (session, index) => {
       // Otherwise all visitors would come at the same moment.
       await pause((pauseMs * index) / sessions.length);
@@ -165,8 +166,6 @@ export function keepVisiting(sessions: readonly Session[], pauseMs = betweenVisi
       }
     }),
   );
-  // `stop` returns this error. Until then it must not count as unhandled.
-  visiting.catch(() => undefined);
   return {
     again: async (deadlineMs) => {
       const before = sessions.map((session) => session.visits);
@@ -178,7 +177,7 @@ export function keepVisiting(sessions: readonly Session[], pauseMs = betweenVisi
     },
     stop: async () => {
       ended.abort();
-      await visiting;
+      for (const visitor of await visiting) if (visitor.status === 'rejected') throw visitor.reason;
     },
   };
 }
