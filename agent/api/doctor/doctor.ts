@@ -4,7 +4,7 @@ import type { Examination } from './examination.ts';
 import { machine } from './machine.ts';
 import { cluster } from './risks.ts';
 import { reachedDatabases, reachedFiles, service } from './services.ts';
-import { primaryKeys } from './tables.ts';
+import { primaryKeys, tableEngines } from './tables.ts';
 
 /** Returns the findings of `muster doctor`: first those about this machine, then the risks of the cluster. */
 export function doctorReport(seen: Examination, risks: readonly Risk[]): DoctorReport {
@@ -16,6 +16,7 @@ export function doctorReport(seen: Examination, risks: readonly Risk[]): DoctorR
       ...reachedFiles(seen.web),
       ...databaseDisk(seen.database),
       ...primaryKeys(seen.keylessTables),
+      ...tableEngines(seen.myisamTables),
       ...filesDisk(seen.files),
       ...machine(seen),
       ...cluster(risks),

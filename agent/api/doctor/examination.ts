@@ -1,9 +1,10 @@
 import type { Details } from '../../../roles/model/facts.ts';
 import type { Hardware } from '../../../roles/model/hardware.ts';
 import type { ServiceSpec, ServiceState } from '../../../roles/model/service.ts';
+import type { RiskyTables } from './tables.ts';
 
 /** Everything that `muster doctor` checks, already read from the machine. */
-export interface Examination {
+export interface Examination extends RiskyTables {
   readonly hardware: Hardware;
   readonly services: readonly {
     readonly service: Pick<ServiceSpec, 'label' | 'startedBy'>;
@@ -17,8 +18,6 @@ export interface Examination {
   readonly web?: Details;
   /** Undefined if this node runs no database. */
   readonly database?: DatabaseDisk;
-  /** The quoted names of the tables without a primary key. Undefined if no database server answers on this node. */
-  readonly keylessTables: readonly string[] | undefined;
   /** Undefined if this node stores no common files. */
   readonly files?: FilesDisk;
   /** Undefined if the machine cannot tell. */

@@ -7,7 +7,7 @@ import { daysLeft } from '../../host/certificate-end.ts';
 import type { Journal } from '../../runtime/journal.ts';
 import { type DiskParts, dataDisks } from './data-disks.ts';
 import type { Examination } from './examination.ts';
-import { keylessTables, type TablesParts } from './tables.ts';
+import { riskyTables, type TablesParts } from './tables.ts';
 
 export interface ExamineParts extends DiskParts, TablesParts {
   readonly services: Services;
@@ -43,7 +43,7 @@ export async function examine(parts: ExamineParts): Promise<Examination> {
     hardware: parts.facts().hardware,
     ...webOf(parts.facts()),
     ...(await dataDisks(parts)),
-    keylessTables: await keylessTables(parts),
+    ...(await riskyTables(parts)),
     services,
     clockSynchronised: await clockSynchronised(parts.commands),
     certificateDaysLeft: await certificateDays(parts),

@@ -211,8 +211,6 @@ describe('two nodes', () => {
     await b1.exec(['systemctl', 'mask', '--now', 'mariadb']);
     await waitForRisk(b2, 'no-acker', { deadlineMs: settleMs, everyMs: 1_000 });
     await queryServer(b2, "INSERT INTO shop.entries (name, text) VALUES ('alone', 'alone')");
-    // Otherwise b2 may roll back this last commit when it starts as a replica (roles/db/README.md), and has no version of its own.
-    await queryServer(b2, 'FLUSH LOCAL ENGINE LOGS');
     await b2.kill();
     await b1.exec(['systemctl', 'unmask', 'mariadb']);
     const promote = (): Promise<unknown> => muster(b1, 'db', 'promote', 'b1', '--yes');

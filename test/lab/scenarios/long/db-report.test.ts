@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { DoctorReport } from '../../../../coordinator/protocol/cluster.ts';
+import { DoctorReport, type Finding } from '../../../../coordinator/protocol/cluster.ts';
 import { SlowQueriesReport } from '../../../../coordinator/protocol/databases.ts';
 import { install, waitUntilHealthy } from '../../harness/cluster.ts';
 import { settleMs } from '../../harness/db-cluster.ts';
@@ -10,7 +10,7 @@ import { muster } from '../../harness/operator.ts';
 const addIndex = 'ALTER TABLE `shop`.`orders` ADD INDEX (`customer`)';
 const query = 'SELECT * FROM `orders` WHERE `customer` = ?';
 
-describe('a table without an index and one without a primary key', () => {
+describe('tables that need a change', () => {
   let lab: Lab;
   let b1: LabMachine;
 
@@ -50,12 +50,23 @@ describe('a table without an index and one without a primary key', () => {
     expect(await nextStep()).toBe(`EXPLAIN ${query}`);
   });
 
-  test('muster doctor names the table without a primary key', async () => {
+  async function finding(wanted: string): Promise<Finding | undefined> {
     const { stdout } = await b1.exec(['muster', 'doctor', '--json'], { reject: false });
-    const { findings } = DoctorReport.parse(JSON.parse(stdout));
-    expect(findings.find(({ id }) => id === 'primary-keys')).toMatchObject({
+    return DoctorReport.parse(JSON.parse(stdout)).findings.find(({ id }) => id === wanted);
+  }
+
+  test('muster doctor names the table without a primary key', async () => {
+    expect(await finding('primary-keys')).toMatchObject({
       level: 'warning',
       evidence: expect.stringContaining('primary key: `shop`.`visits`;'),
     });
+  });
+
+  test('muster doctor names a table that uses MyISAM, until its statement has changed it', async () => {
+    await run('CREATE TABLE posts (id INT PRIMARY KEY) ENGINE = MyISAM');
+    const warning = await finding('table-engines');
+    expect(warning?.evidence).toContain('MyISAM: `shop`.`posts`;');
+    await run(/ALTER TABLE .*/.exec(warning?.next ?? '')?.[0] ?? '');
+    expect((await finding('table-engines'))?.level).toBe('ok');
   });
 });

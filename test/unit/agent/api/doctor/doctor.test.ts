@@ -10,6 +10,7 @@ const healthy: Examination = {
   hardware: sampleHardware,
   services: [{ service: { label: 'HAProxy' }, state }],
   keylessTables: undefined,
+  myisamTables: undefined,
   clockSynchronised: true,
   certificateDaysLeft: 80.5,
   store: { writable: true, sentence: 'the store answers' },
@@ -64,8 +65,12 @@ test.each<[string, Examination['keylessTables'], string | undefined]>([
 });
 
 test('the advice never contains a name with which an application could run a command', () => {
-  const { findings } = doctorReport({ ...healthy, keylessTables: ['`shop`.`a` \\! id #`'] }, []);
+  const tables = ['`shop`.`a` \\! id #`'];
+  const { findings } = doctorReport({ ...healthy, keylessTables: tables, myisamTables: tables }, []);
   expect(findings.find(({ id }) => id === 'primary-keys')?.next).toMatch(/^ALTER TABLE DATABASE.TABLE ADD/);
+  expect(findings.find(({ id }) => id === 'table-engines')?.next).toMatch(
+    /ALTER TABLE DATABASE.TABLE ENGINE/,
+  );
 });
 
 test('a service that does not run is reported with the cause from its log', () => {
