@@ -12,6 +12,7 @@ const Variables = z.object({
   acknowledged: z.coerce.number(),
   acknowledges: z.coerce.number(),
   listeners: z.coerce.number(),
+  flushes: z.coerce.number(),
   bufferPool: z.coerce.number(),
   connections: z.coerce.number(),
   expires: z.coerce.number(),
@@ -65,6 +66,8 @@ export interface ServerState {
   readonly listeners: number;
   /** Whether this server, as a replica, acknowledges to its primary what it received. */
   readonly acknowledges: boolean;
+  /** Whether the end of a commit is on disk before the commit is confirmed, see `confirmAlone`. */
+  readonly flushesCommits: boolean;
   readonly bufferPoolBytes: number;
   readonly connections: number;
   readonly expiresSeconds: number;
@@ -101,6 +104,7 @@ const stateStatement = [
   '@@global.gtid_slave_pos AS applied, @@global.gtid_binlog_state AS history, @@global.server_id AS serverId,',
   '@@global.rpl_semi_sync_master_enabled AS acknowledged,',
   '@@global.rpl_semi_sync_slave_enabled AS acknowledges,',
+  '@@global.innodb_flush_log_at_trx_commit = 3 AS flushes,',
   `${statusOf('RPL_SEMI_SYNC_MASTER_CLIENTS')} AS listeners,`,
   '@@global.innodb_buffer_pool_size AS bufferPool, @@global.max_connections AS connections,',
   '@@global.binlog_expire_logs_seconds AS expires, @@global.max_allowed_packet AS packet,',
@@ -137,6 +141,7 @@ export function stateOf({ answers }: Pick<Observed, 'answers'>): ServerState | u
     acknowledged: found.acknowledged !== 0,
     listeners: found.listeners,
     acknowledges: found.acknowledges !== 0,
+    flushesCommits: found.flushes !== 0,
     bufferPoolBytes: found.bufferPool,
     connections: found.connections,
     expiresSeconds: found.expires,

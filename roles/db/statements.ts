@@ -110,6 +110,13 @@ export const blockingSessions = [
  */
 export const idleSessions = `SELECT id, SUBSTRING_INDEX(host, ':', 1) AS address FROM ${applicationSessions} AND command = 'Sleep'`;
 
+/**
+ * With 1, InnoDB flushes a commit when it is prepared, and its end only later. A server that crashes in between and starts as a
+ * replica rolls it back (`startRole`), even if it was confirmed. With 3, InnoDB also flushes the end before it confirms.
+ */
+const flushPrepares = 'SET GLOBAL innodb_flush_log_at_trx_commit = 1';
+const flushCommits = 'SET GLOBAL innodb_flush_log_at_trx_commit = 3';
+
 /** Closing waits this many seconds for running statements. If they do not end, the move is given up. */
 const closeWaitSeconds = 3;
 
@@ -126,10 +133,16 @@ export const close = [
   endSessions,
   'SET GLOBAL read_only = 1',
   'UNLOCK TABLES',
+  flushPrepares,
 ];
 
 export const acknowledgeOff = 'SET GLOBAL rpl_semi_sync_master_enabled = 0';
-export const acknowledgeOn = 'SET GLOBAL rpl_semi_sync_master_enabled = 1';
+
+/** The primary confirms a commit when a replica has acknowledged it. */
+export const confirmWithAcker = ['SET GLOBAL rpl_semi_sync_master_enabled = 1', flushPrepares];
+
+/** The primary confirms a commit without a replica. No other server has it, so no start may roll it back. */
+export const confirmAlone = [flushCommits, acknowledgeOff];
 
 /**
  * Ends the commits that wait for the acknowledgement of a replica, if nothing was written after this position. These
@@ -153,7 +166,7 @@ export function open(number: string, follows: boolean, acknowledged: boolean): r
   return [
     `SET GLOBAL server_id = ${number}`,
     ...(follows ? ['STOP SLAVE', 'RESET SLAVE ALL'] : []),
-    acknowledged ? acknowledgeOn : acknowledgeOff,
+    ...(acknowledged ? confirmWithAcker : confirmAlone),
     'SET GLOBAL read_only = 0',
   ];
 }

@@ -62,13 +62,13 @@ function primarySteps(
         `this node is the primary (epoch ${epoch})`,
       ),
     );
-  } else if (!acknowledged && state.acknowledged) {
+  } else if (!acknowledged && (state.acknowledged || !state.flushesCommits)) {
     steps.push(withoutAckers(epoch));
   } else if (acknowledged && !state.acknowledged && state.listeners > 0) {
     // The primary does not wait earlier. A replica never acknowledges what it received before acknowledgements were
     // requested, so all commits would wait for it.
     const why = 'replicas that acknowledge writes are connected';
-    steps.push(step('acknowledgement-enabled', 'wait for acknowledgements', [sql.acknowledgeOn], why));
+    steps.push(step('acknowledgement-enabled', 'wait for acknowledgements', sql.confirmWithAcker, why));
   }
   if (!state.hasTables)
     steps.push(
@@ -88,7 +88,7 @@ export function withoutAckers(epoch: number): SqlStep {
   return sqlStep(epoch)(
     'acknowledgement-disabled',
     'stop waiting for acknowledgements',
-    [sql.acknowledgeOff],
+    sql.confirmAlone,
     why,
   );
 }

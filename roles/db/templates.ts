@@ -113,8 +113,7 @@ export function serverConfig(input: ServerInput): string {
 
 /**
  * How the server treats commits that a crash interrupted. A primary keeps what it had begun to commit. Any other
- * server rolls it back: no client was told that it was done, or an acker has it. Without ackers, this can include the last
- * confirmed commits (README.md, "Former primary").
+ * server rolls it back: no client was told that it was done, or an acker has it. See `confirmAlone` for a primary without ackers.
  */
 export function startRole(primary: boolean): string {
   return lines(ownedBy('db'), '[mariadbd]', `init_rpl_role = ${primary ? 'MASTER' : 'SLAVE'}`);

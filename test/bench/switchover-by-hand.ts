@@ -37,7 +37,7 @@ export async function switchByHand({ from, to, others }: Move): Promise<void> {
     sql.awaitPosition(at, catchUpSeconds),
     'STOP SLAVE',
     'RESET SLAVE ALL',
-    sql.acknowledgeOn,
+    ...sql.confirmWithAcker,
     'SET GLOBAL read_only = 0',
   ];
   await runStatements(to.machine, open);

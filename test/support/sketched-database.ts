@@ -14,6 +14,7 @@ export interface SketchedServer {
   /** Whether the present connection to the primary acknowledges writes. This is decided when it is opened. */
   readonly connectedAsAcker: boolean;
   readonly listeners: number;
+  readonly flushesCommits: boolean;
   readonly bufferPool: number;
   readonly tables: number;
   /** Whether it runs the events of applications. */
@@ -40,6 +41,7 @@ export const inertServer: SketchedServer = {
   acknowledges: false,
   connectedAsAcker: false,
   listeners: 0,
+  flushesCommits: false,
   bufferPool: 0,
   tables: 0,
   events: false,
@@ -64,6 +66,7 @@ export function observedOf(server: SketchedServer, before: Observed = nothingObs
     acknowledged: server.acknowledged ? 1 : 0,
     acknowledges: server.acknowledges ? 1 : 0,
     listeners: String(server.listeners),
+    flushes: server.flushesCommits ? 1 : 0,
     bufferPool: String(server.bufferPool === 0 ? 448 * mebibyte : server.bufferPool),
     connections: '300',
     expires: '604800',
@@ -114,6 +117,10 @@ function execute(server: SketchedServer, statement: string): SketchedServer {
     [
       /^SET GLOBAL innodb_buffer_pool_size = (\d+)/,
       ([, bytes]) => ({ ...server, bufferPool: Number(bytes) }),
+    ],
+    [
+      /^SET GLOBAL innodb_flush_log_at_trx_commit = (\d)/,
+      ([, value]) => ({ ...server, flushesCommits: value === '3' }),
     ],
     [/^CREATE TABLE/, () => ({ ...server, tables: server.tables + 1 })],
     [

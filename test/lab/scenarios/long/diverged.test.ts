@@ -138,3 +138,25 @@ test('a replica with other data is copied again, at the right position although 
   const copies = (await eventsOf(b2)).filter(({ id, at }) => id === 'db.clone-finished' && at > since);
   expect(copies).toHaveLength(1);
 });
+
+test('a primary that loses power directly after a write without an acker keeps it, although another node is promoted', async () => {
+  await moveToB2();
+  await b1.exec(['systemctl', 'mask', '--now', 'mariadb']);
+  await waitForRisk(b2, 'no-acker', { deadlineMs: settleMs });
+  // InnoDB also flushes its log once a second. Without that, the result does not depend on the moment of the power loss.
+  await queryServer(b2, 'SET GLOBAL innodb_flush_log_at_timeout = 2700');
+  await queryServer(b2, 'INSERT INTO shop.ledger VALUES (4, 41)');
+  await b2.kill();
+  await b1.exec(['systemctl', 'unmask', 'mariadb']);
+  const promote = (): Promise<unknown> => muster(b1, 'db', 'promote', 'b1', '--yes');
+  await eventually('b1 is promoted', promote, { deadlineMs: settleMs, everyMs: 2_000 });
+
+  await b2.start();
+  const rows = await eventually('the server of b2 answers', async () => rowsOf(b2, 4), {
+    deadlineMs: settleMs,
+  });
+  expect(rows).toEqual(new Set([41]));
+  expect((await waitForRisk(b1, 'databases-diverged', { deadlineMs: settleMs })).next).toContain(
+    'promote b2',
+  );
+});

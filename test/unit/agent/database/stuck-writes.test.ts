@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { freeStuckWrites } from '../../../../agent/database/stuck-writes.ts';
 import { schemaVersion } from '../../../../coordinator/protocol/cluster.ts';
 import type { ServerReport } from '../../../../coordinator/protocol/databases.ts';
-import { acknowledgeOff, endWaits } from '../../../../roles/db/statements.ts';
+import { confirmAlone, endWaits } from '../../../../roles/db/statements.ts';
 import type { DatabaseDecision } from '../../../../roles/model/database.ts';
 import { recordOf, viewOf } from '../../../support/sketches.ts';
 
@@ -74,7 +74,7 @@ describe('writes that wait for an acknowledgement', () => {
 
   it('continue without ackers only if the store has confirmed that there are none', async () => {
     const alone = { ...decision, ackers: [] };
-    expect(await free([], alone)).toMatchObject({ freed: true, ran: [acknowledgeOff] });
+    expect(await free([], alone)).toMatchObject({ freed: true, ran: confirmAlone });
     expect(await free([], alone, false)).toMatchObject({ freed: false, ran: [] });
   });
 

@@ -89,7 +89,7 @@ describe('a primary', () => {
     {
       when: 'somebody wrote on a replica itself',
       view: viewWith({}, stopped(`0-${2 + 4096}-120`)),
-      server: { ...old, readOnly: false, events: true },
+      server: { ...old, readOnly: false, flushesCommits: true, events: true },
       is: { serves: 'primary', health: 'ready', steps: [] },
     },
     {
@@ -99,6 +99,7 @@ describe('a primary', () => {
         binlog: `0-${ofFirst}-90`,
         history: `0-${ofSecond}-80,0-${ofFirst + 4096}-90`,
         readOnly: false,
+        flushesCommits: true,
         events: true,
       },
       is: { serves: 'primary', health: 'ready', steps: [] },

@@ -91,7 +91,15 @@ describe('the plan of a database server', () => {
     const view = chosen(first);
     const settled = applySteps(certified, db.plan({ view, settings, observed: certified }));
     const running = observedOf(
-      { ...inertServer, readOnly: false, tables: 2, accounts: [first], bufferPool: 1, events: true },
+      {
+        ...inertServer,
+        readOnly: false,
+        flushesCommits: true,
+        tables: 2,
+        accounts: [first],
+        bufferPool: 1,
+        events: true,
+      },
       settled,
     );
     expect(actions(view, running)).toEqual(['sizes-changed']);

@@ -40,7 +40,13 @@ function stepsOf(
 
 const idsOf = (steps: ReturnType<typeof taskSteps>): string[] => steps.map((step) => step.id);
 
-const opened = { readOnly: false, tables: 2, accounts: [first, second], binlog: '0-1-7' };
+const opened = {
+  readOnly: false,
+  flushesCommits: true,
+  tables: 2,
+  accounts: [first, second],
+  binlog: '0-1-7',
+};
 const replica = {
   host: `${second}.muster`,
   receives: 'Yes',
@@ -265,7 +271,20 @@ describe('the steps of a database server', () => {
       'STOP SLAVE',
       'RESET SLAVE ALL',
       'SET GLOBAL rpl_semi_sync_master_enabled = 1',
+      'SET GLOBAL innodb_flush_log_at_trx_commit = 1',
       'SET GLOBAL read_only = 0',
+    ]);
+  });
+
+  it.each([
+    { when: 'it is opened', server: replica },
+    { when: 'its ackers are gone', server: { readOnly: false, acknowledged: true } },
+    { when: 'an older version of muster has opened it', server: { readOnly: false } },
+  ])('a primary flushes the end of each commit before it confirms alone, when $when', ({ server }) => {
+    const [step] = stepsOf(viewWith({ ackers: [] }), server);
+    expect(step?.statements.filter((one) => /flush_log|semi_sync/.test(one))).toEqual([
+      'SET GLOBAL innodb_flush_log_at_trx_commit = 3',
+      'SET GLOBAL rpl_semi_sync_master_enabled = 0',
     ]);
   });
 
