@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm, truncate, writeFile } from 'node:fs/promises';
 
 import { placesOf, RUN } from '../core/paths.ts';
-import { run } from '../core/run.ts';
+import { run, tryRun } from '../core/run.ts';
 
 /** All mount points under a folder, deepest first. `mounts`: the text of /proc/self/mounts. */
 export const mountPointsUnder = (mounts: string, folder: string): string[] =>
@@ -58,6 +58,14 @@ export const discardUnsynced = async (name: string): Promise<void> => {
   await run('mount', '-o', 'nouuid', device, disk);
   // Takes effect when the disk is unmounted.
   await run('losetup', '--detach', device);
+};
+
+/** Ends an `fsfreeze` of the data disk. Until then, a process that writes to it cannot be killed. */
+export const unfreezeDisk = async (name: string): Promise<void> => {
+  const { disk } = placesOf(name);
+  if (mountPointsUnder(await readFile('/proc/self/mounts', 'utf8'), disk).length === 0) return;
+  // The command fails if the disk is not frozen.
+  await tryRun(['fsfreeze', '--unfreeze', disk]);
 };
 
 /** Unmounts a machine's file systems on the host, so that its own kernel can mount them. */

@@ -2,6 +2,7 @@ import { until } from '../core/until.ts';
 import { processesOf, removeCgroups } from '../host/cgroups.ts';
 import { isFrozen, thaw } from '../host/freezer.ts';
 import { removeLink } from '../host/links.ts';
+import { unfreezeDisk } from '../host/mounts.ts';
 
 /** A task that is writing to disk ends only after the write. */
 const KILL_DEADLINE_MS = 20_000;
@@ -23,6 +24,7 @@ export const endMachine = async (name: string): Promise<void> => {
   await killProcesses(name);
   // A frozen task ends only after it is thawed.
   if (await isFrozen(name)) await thaw(name);
+  await unfreezeDisk(name);
   await until(`all processes of ${name} have ended`, () => killProcesses(name), {
     deadlineMs: KILL_DEADLINE_MS,
     everyMs: 10,

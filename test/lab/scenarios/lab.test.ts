@@ -147,7 +147,9 @@ describe('the lab', () => {
     expect(await b1.readFile('/proc/sys/kernel/random/boot_id')).toBe(before);
   });
 
-  test('close removes everything from the host', async () => {
+  test('close removes everything from the host, also if a process waits for a frozen disk', async () => {
+    await b1.exec(['fsfreeze', '--freeze', '/srv']);
+    await b1.exec(['systemd-run', '--unit=writer', '--service-type=exec', 'mkdir', '/srv/waits']);
     await lab.close();
     expect(await traces()).toEqual(before);
   });
