@@ -87,7 +87,7 @@ class Demo {
     );
     for (const plug of plugsOf(seed)) await this.#pull(lab, plug);
     this.#print('The shop closes. muster backup now; the backup is copied away from the cluster.');
-    await b1.exec(['muster', 'backup', 'now'], { timeoutMs: deadlineMs });
+    await this.#backUp(b1);
     const { stdout: key } = await muster(b1, 'backup', 'key', '--json');
     // An agent adds to the backups every 40 s. They must not change while they are copied.
     await Promise.all(lab.machines.map((machine) => machine.exec(['systemctl', 'stop', 'muster'])));
@@ -95,6 +95,19 @@ class Demo {
     await b1.exec(['cp', '-r', innerTarget, '/srv/backup'], { timeoutMs: deadlineMs });
     await b1.get('/srv/backup', backup);
     return (JSON.parse(key) as { password: string }).password;
+  }
+
+  /**
+   * A replica that has returned connects again when it becomes an acker. For this moment, another node makes the backups.
+   * A command that starts then does not learn its result, and tells the operator to run it again.
+   */
+  async #backUp(machine: LabMachine): Promise<void> {
+    const command = ['muster', 'backup', 'now'];
+    const { exitCode, stderr } = await machine.exec(command, { reject: false, timeoutMs: deadlineMs });
+    if (exitCode === 0) return;
+    if (!stderr.includes('has taken over the backups')) throw new Error(stderr);
+    this.#print('  Another node has taken over the backups meanwhile. Once more: muster backup now');
+    await machine.exec(command, { timeoutMs: deadlineMs });
   }
 
   /** The pauses include the return of the machine. */
