@@ -1,6 +1,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { withLock } from '../../lab/core/lock.ts';
+import { ensureTools } from '../../lab/host/preflight.ts';
 import { say } from '../figures.ts';
 import { benchCost, sizes } from './cost.ts';
 import { benchDisturbance, disturbances } from './disturbances.ts';
@@ -19,10 +21,17 @@ const stages: Readonly<Record<string, Stage>> = {
   halves: benchPartition,
 };
 
+/** The programs that the network needs on this host, with their Debian packages. No lab may have installed them yet. */
+const tools = [
+  ['ip', 'iproute2'],
+  ['nft', 'nftables'],
+] as const;
+
 export const stageNames: readonly string[] = Object.keys(stages);
 
 /** Compares muster's membership with serf's, stage by stage: how fast and how reliably failures are detected. */
 export async function benchMembership(names: readonly string[], extent: Extent): Promise<void> {
+  await withLock(() => ensureTools(tools, say));
   const folder = await mkdtemp(join(tmpdir(), 'muster-bench-'));
   try {
     await bundlePrograms(folder);
