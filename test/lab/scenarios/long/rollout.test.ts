@@ -193,8 +193,8 @@ describe('a new release', () => {
     );
     expectSuccess(await deploy('--canary', '0'));
     const load = visit(20);
-    const set = (mib: number, canary = '10s'): ReturnType<LabMachine['exec']> =>
-      b1.exec(['muster', 'settings', 'set', '-y', `web.memoryLimitMiB=${String(mib)}`, '--canary', canary], {
+    const set = (mib: number): ReturnType<LabMachine['exec']> =>
+      b1.exec(['muster', 'settings', 'set', '-y', `web.memoryLimitMiB=${String(mib)}`, '--canary', '10s'], {
         reject: false,
         timeoutMs: deployMs,
       });
@@ -210,9 +210,12 @@ describe('a new release', () => {
     expect(await withErrors()).toBe(1);
     await load.stop();
 
-    const ended = set(48, '1h');
-    const isCompared = async (): Promise<boolean> => (await muster(b1, 'events')).stdout.includes('48');
-    await eventually('the rollout has begun', isCompared, { deadlineMs: settleMs });
+    // An interrupt before the command offers it can leave the rollout running: see docs/benchmarks.md, "Deploys".
+    const command = 'exec muster settings set -y web.memoryLimitMiB=48 --canary 1h 2>/root/said';
+    const ended = b1.exec(['sh', '-c', command], { reject: false, timeoutMs: deployMs });
+    const offersInterrupt = async (): Promise<boolean> =>
+      (await b1.exec(['grep', '-qs', 'Ctrl-C', '/root/said'], { reject: false })).exitCode === 0;
+    await eventually('the command offers Ctrl-C', offersInterrupt, { deadlineMs: settleMs });
     await b1.exec(['pkill', '--signal', 'INT', '--newest', '--full', 'settings set']);
     expect(await ended).toMatchObject({ exitCode: 130 });
 
