@@ -1,9 +1,12 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { placesOf } from '../core/paths.ts';
-import { run } from '../core/run.ts';
+import { failed, tryRun } from '../core/run.ts';
 import type { Machine } from '../core/state.ts';
 import { networkFile } from './prepare.ts';
+
+/** rsync(1): "Partial transfer due to vanished source files". A source that runs deletes files at any time. */
+const VANISHED_FILES_EXIT_CODE = 24;
 
 /**
  * Copies the disks of one machine to another, like the copy of a virtual machine. Only the address differs. The
@@ -15,7 +18,7 @@ export const clone = async (source: Machine, target: Machine): Promise<void> => 
     [from.root, to.root],
     [from.disk, to.disk],
   ] as const) {
-    await run(
+    const argv = [
       'rsync',
       '--archive',
       '--hard-links',
@@ -25,7 +28,9 @@ export const clone = async (source: Machine, target: Machine): Promise<void> => 
       '--one-file-system',
       `${one}/`,
       `${other}/`,
-    );
+    ] as const;
+    const result = await tryRun(argv);
+    if (result.exitCode !== 0 && result.exitCode !== VANISHED_FILES_EXIT_CODE) throw failed(argv, result);
   }
   const { path, text } = networkFile(target.address);
   await writeFile(join(to.root, path), text);
