@@ -45,6 +45,19 @@ export async function serversSeenBy(machine: LabMachine): Promise<ServersReport>
   return (await clientOf(machine)).databaseServers();
 }
 
+/** Waits until the leader has recorded `count` ackers, and that one of them has each confirmed write. Only then does a replica take over by itself. */
+export async function waitForSafeAckers(
+  machine: LabMachine,
+  count: number,
+  deadlineMs: number,
+): Promise<void> {
+  const isSafe = async (): Promise<boolean> => {
+    const { decision } = await serversSeenBy(machine);
+    return decision?.safe === true && decision.ackers?.length === count;
+  };
+  await eventually(`${count} replicas acknowledge, and one has each confirmed write`, isSafe, { deadlineMs });
+}
+
 /** A report in one line. */
 export function summaryOf({ acknowledged, failedFirst, kinds, pauseMs, slowestMs }: SqlReport): string {
   const failures = Object.entries(kinds).map(([word, count]) => `${word}: ${count}`);

@@ -2,7 +2,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFin
 import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
 import { type AlertHook, openAlertHook } from '../../harness/alert-hook.ts';
 import { waitForRisk } from '../../harness/cluster.ts';
-import { serversSeenBy } from '../../harness/db-cluster.ts';
+import { waitForSafeAckers } from '../../harness/db-cluster.ts';
 import { queryServer } from '../../harness/db-servers.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { clusterOf } from '../../harness/join.ts';
@@ -142,11 +142,7 @@ describe('three nodes and Prometheus', () => {
     await makePrimary('b1');
     await waitForStatus(nodes, allHealthy(3), settleMs);
     // The restart of b1 can remove its ackers for a moment. Without this record, no replica would take over when b3 is back.
-    const isSafe = async (): Promise<boolean> => {
-      const { decision } = await serversSeenBy(b1);
-      return decision?.safe === true && decision.ackers?.length === 2;
-    };
-    await eventually('both replicas acknowledge, and one has each write', isSafe, { deadlineMs: settleMs });
+    await waitForSafeAckers(b1, 2, settleMs);
     await queryServer(b1, "INSERT INTO shop.entries (name, text) VALUES ('late', 'late')");
     // While both ackers answer, one of them takes over before the alert is due.
     await Promise.all([onB1('systemctl stop muster mariadb'), b3.kill()]);

@@ -4,7 +4,7 @@ import { listen } from '../../../../roles/model/listen.ts';
 import { paths } from '../../../../roles/model/paths.ts';
 import { allHealthy, waitForStatus } from '../../harness/agreement.ts';
 import { install, statusOf } from '../../harness/cluster.ts';
-import { serversSeenBy } from '../../harness/db-cluster.ts';
+import { waitForSafeAckers } from '../../harness/db-cluster.ts';
 import { eventually, type Lab, type LabMachine, openLab } from '../../harness/index.ts';
 import { joinAll } from '../../harness/join.ts';
 import { type Ledger, startLedger } from '../../harness/ledger.ts';
@@ -144,14 +144,7 @@ describe('muster recover on one of three voters', () => {
   test('the only replica is cut off and gets a store of its own, while the primary writes alone: it does not take over', async () => {
     const [b2, b3] = [lab.machine('b2'), lab.machine('b3')];
     await moveRoles(three, { db: ['b1', 'b3'] }, settleMs);
-    await eventually(
-      'b3 has all confirmed writes, and is the only replica that acknowledges',
-      async () => {
-        const { decision } = await serversSeenBy(b3);
-        return decision?.safe === true && decision.ackers?.length === 1;
-      },
-      { deadlineMs: settleMs },
-    );
+    await waitForSafeAckers(b3, 1, settleMs);
     const ledger = startWriters();
     for (const other of [b1, b2]) await b3.cut(other);
     await recover(b3, [b1, b2], settleMs);

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { namesWithRole, type StatusCheck, waitForStatus } from '../../harness/agreement.ts';
 import { statusOf } from '../../harness/cluster.ts';
-import { serversSeenBy } from '../../harness/db-cluster.ts';
+import { serversSeenBy, waitForSafeAckers } from '../../harness/db-cluster.ts';
 import { expectSuccess } from '../../harness/expect-success.ts';
 import { printFigure } from '../../harness/figure.ts';
 import { eventually, type Lab, openLab } from '../../harness/index.ts';
@@ -68,8 +68,7 @@ describe('two machines and a witness', () => {
 
   test('all machines lose power, and the primary does not come back: the replica takes over without a command', async () => {
     const witness = lab.machine('b3');
-    const isSafe = async (): Promise<boolean> => (await serversSeenBy(witness)).decision?.safe === true;
-    await eventually('the replica has all confirmed writes', isSafe, { deadlineMs: settleMs });
+    await waitForSafeAckers(witness, 1, settleMs);
     const replica = lab.machine((await primaryOn(witness)) === 'b1' ? 'b2' : 'b1');
     await Promise.all(lab.machines.map((machine) => machine.kill()));
     await Promise.all([replica.start(), witness.start()]);
